@@ -8,7 +8,7 @@ import { required } from '../../../protocol/base/assert.ts'
 import { fnv32a } from '../../objects/pods/fnv.ts'
 import { type Family, familyOf } from '../../objects/services/ip-families.ts'
 import { affinityClients, affinitySeenSeconds, elementsPerCommand, exactSlots, mostSlots } from '../limits.ts'
-import type { Backend, Frontend, Rule } from './model.ts'
+import type { Backend, Frontend, Protocol, Rule } from './model.ts'
 
 export const tableName = 'shoal'
 
@@ -40,8 +40,14 @@ export type Elements = ReadonlyMap<string, ReadonlyMap<string, string>>
 const maps = [
   'services', 'inside_services', 'endpoints', 'sticky_slots', 'sticky_endpoints',
   'node_ports', 'inside_node_ports', 'node_endpoints', 'node_sticky_slots', 'node_sticky_endpoints',
-  'refused', 'refused_ports', 'limited', 'admitted', 'fenced', 'selves',
+  'refused', 'refused_ports', 'limited', 'admitted_tcp', 'admitted_udp', 'admitted_sctp', 'fenced', 'selves',
 ] as const
+
+/**
+ * Each has a set of admitted clients of its own. If the protocol is in the key of a set of ranges, nft 1.0.6 asks the kernel to swap the two
+ * bytes of a value that has one, and Linux 7.3 refuses the whole table for that.
+ */
+const protocols: readonly Protocol[] = ['tcp', 'udp', 'sctp']
 
 /** How many slots `count` backends get. */
 export function slotsFor(count: number): number {
@@ -131,9 +137,9 @@ export const changedRules = (rules: ReadonlyMap<string, Rule>, others: ReadonlyM
 
 type Put = (map: (typeof maps)[number], key: string, value: string) => void
 
-function putSources(put: Put, key: string, sources: readonly string[] | undefined): void {
-  if (sources !== undefined) put('limited', key, '')
-  for (const source of sources ?? []) put('admitted', `${key} . ${source}`, '')
+function putSources(put: Put, frontend: Frontend, sources: readonly string[] | undefined): void {
+  if (sources !== undefined) put('limited', matchOf(frontend), '')
+  for (const source of sources ?? []) put(`admitted_${frontend.protocol}`, `${frontend.address} . ${frontend.port} . ${source}`, '')
 }
 
 const isOf = (family: Family, address: string): boolean => address === words[family].node || (address !== 'node' && address !== 'node6' && familyOf(address) === family)
@@ -153,7 +159,7 @@ export function elementsOf(rules: readonly Rule[], fenced: readonly string[] = [
     const key = matchOf(frontend)
     // The frontend for everybody says the rest, and refuses for both.
     if (inside && backends.length === 0) continue
-    if (!inside) putSources(put, key, sources)
+    if (!inside) putSources(put, frontend, sources)
     if (backends.length === 0) {
       put(node ? 'refused_ports' : 'refused', key, '')
       continue
@@ -237,7 +243,7 @@ table ${ip} ${tableName} {
   set refused { type ${type} . inet_proto . inet_service; }
   set refused_ports { type inet_proto . inet_service; }
   set limited { type ${type} . inet_proto . inet_service; }
-  set admitted { type ${type} . inet_proto . inet_service . ${type}; flags interval; }
+${protocols.map((protocol) => `  set admitted_${protocol} { type ${type} . inet_service . ${type}; flags interval; }`).join('\n')}
   set fenced { type ${type}; }
   set selves { type ${type} . ${type}; }
   chain fence {
@@ -258,7 +264,11 @@ table ${ip} ${tableName} {
   }
   chain admit {
     type filter hook prerouting priority mangle;
-    ${ip} daddr . meta l4proto . th dport @limited ${ip} daddr . meta l4proto . th dport . ${ip} saddr != @admitted drop
+    ${ip} daddr . meta l4proto . th dport @limited goto admit_limited
+  }
+  chain admit_limited {
+${protocols.map((protocol) => `    ${ip} daddr . ${protocol} dport . ${ip} saddr @admitted_${protocol} accept`).join('\n')}
+    drop
   }
   chain prerouting { type nat hook prerouting priority dstnat; jump dispatch; }
   chain output { type nat hook output priority -100; jump dispatch; }

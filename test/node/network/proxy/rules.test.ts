@@ -1,5 +1,5 @@
 // The rules as text: loaded by nft itself in a network namespace of their own, and changed by a few elements only.
-import { equal, match, ok } from 'node:assert/strict'
+import { doesNotMatch, equal, match, ok } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import fc from 'fast-check'
 import type { Rule } from '../../../../node/network/proxy/model.ts'
@@ -60,11 +60,39 @@ describe('network / proxy / rules', () => {
     const open = rule('10.0.0.7', 80, ['10.244.1.2'])
     const before = elementsOf([{ ...open, sources: ['10.1.0.0-10.1.0.255', '10.2.0.1'] }])
     const listed = load(wholeTable(context, before))
-    match(listed, /10\.0\.0\.7 \. tcp \. 80 \. 10\.1\.0\.0\/24/)
-    match(listed, /10\.0\.0\.7 \. tcp \. 80 \. 10\.2\.0\.1/)
+    match(listed, /set admitted_tcp \{[^}]*10\.0\.0\.7 \. 80 \. 10\.1\.0\.0\/24/)
+    match(listed, /set admitted_tcp \{[^}]*10\.0\.0\.7 \. 80 \. 10\.2\.0\.1/)
     const nobody = elementsOf([{ ...open, sources: [] }])
-    match(load(wholeTable(context, before), change(before, nobody, chainsOf(before))), /set limited \{[^}]*elements = \{ 10\.0\.0\.7 \. tcp \. 80 \}[^]*set admitted \{\s+type[^\n]*\n\s+flags interval\s+\}/)
+    match(load(wholeTable(context, before), change(before, nobody, chainsOf(before))), /set limited \{[^}]*elements = \{ 10\.0\.0\.7 \. tcp \. 80 \}[^]*set admitted_tcp \{\s+type[^\n]*\n\s+flags interval\s+\}/)
   })
+  it('a client outside gets through to a limited address only from a range of that protocol', () => {
+    const tcp = { ...rule('10.0.0.7', 80, ['10.244.1.2']), sources: ['10.1.0.0-10.1.0.9'] }
+    const udp = { ...tcp, frontend: { ...tcp.frontend, protocol: 'udp' as const }, sources: ['10.1.0.20'] }
+    const script = `set -e
+      cat | nft -f -
+      unshare --net sleep 60 & outside=$!
+      until [ "$(readlink /proc/$outside/ns/net)" != "$(readlink /proc/self/ns/net)" ]; do sleep 0.01; done
+      ip link add eth0 type veth peer name eth0 netns $outside
+      ip address add 10.1.0.1/24 dev eth0; ip address add 10.244.1.2/32 dev eth0; ip link set eth0 up
+      nsenter -t $outside -n sh -ec 'ip address add 10.1.0.5/24 dev eth0; ip address add 10.1.0.20/24 dev eth0; ip link set eth0 up; ip route add default via 10.1.0.1'
+      socat TCP-LISTEN:8080,fork SYSTEM:'echo $SOCAT_PEERADDR' &
+      until ss -ltn | grep -q 8080; do sleep 0.01; done
+      for from in 10.1.0.20 10.1.0.5; do nsenter -t $outside -n socat -u TCP:10.0.0.7:80,bind=$from,connect-timeout=1 - 2> /dev/null || echo dropped; done`
+    const { stdout, stderr } = spawnSync('unshare', ['--user', '--map-root-user', '--net', '--pid', '--fork', '--mount-proc', 'sh', '-c', script], { input: wholeTable(context, elementsOf([tcp, udp])), encoding: 'utf8' })
+    equal(stderr, '')
+    equal(stdout, 'dropped\n10.1.0.5\n')
+  })
+  for (const family of ['IPv4', 'IPv6'] as const) {
+    it(`asks the kernel to swap no more bytes than a value has, which Linux 7.3 refuses: ${family}`, () => {
+      const [address, backend, podCidr] = family === 'IPv4' ? ['10.0.0.7', '10.244.1.2', '10.244.1.0/24'] : ['fd00::7', 'fd00:1::2', 'fd00:1::/64']
+      const rules = [{ ...rule(address, 80, [backend], 600), sources: [backend] }, rule(address, 81, [backend])]
+      const input = wholeTable({ ...context, family, podCidr, clusterCidr: podCidr }, elementsOf(rules, [], family))
+      const { stdout, stderr } = spawnSync('unshare', ['--user', '--map-root-user', '--net', 'sh', '-c', 'cat | nft --debug=netlink -f -'], { input, encoding: 'utf8' })
+      equal(stderr, '')
+      match(stdout, /lookup reg \d+ set admitted_udp/)
+      doesNotMatch(stdout, /hton\(reg \d+, 2, 1\)/)
+    })
+  }
   for (const stickySeconds of [undefined, 600]) {
     it(`frontends for clients inside are for those alone, ${stickySeconds === undefined ? 'at random' : 'with affinity'}`, () => {
       const everybody = [rule('192.0.2.80', 80, ['10.244.1.3'], stickySeconds), rule('node', 30080, ['10.244.1.3'], stickySeconds)]
