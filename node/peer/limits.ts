@@ -77,9 +77,18 @@ export const redialMostMs = 3_000
 export const steadyStreamMs = 1_000
 export const redialBrokenMs = 10
 
-/** A dial, and one address of it. */
+/** A dial, and one address of it, until a machine takes the connection. */
 export const dialTimeoutMs = 5_000
 export const addressDialTimeoutMs = 2_000
+
+/** From then on, until both sides know each other. Shorter: peers that are short of processor time begin again and again; longer: strangers hold their places. */
+export const handshakeMs = 10_000
+
+/** A connection with a dead peer is ended once it is older than `handshakeMs`; so often it is looked at until then. */
+export const deadLookMs = 1_000
+
+/** A newcomer dials all that it knows, so they wait this long before they dial it with nothing to say: each pair needs one connection. */
+export const newcomerMs = 30_000
 
 /** Up to this many members, and as many guests, each peer keeps a connection to all; beyond, it dials when it has something to say. */
 export const fullMeshPeers = 64

@@ -28,7 +28,7 @@ import { Gossip, gossipTopic } from '../wire/gossip.ts'
 import { Host } from '../wire/host.ts'
 import { JoinDoor } from '../joining/join-door.ts'
 import { Lanes } from '../wire/lanes.ts'
-import { callMs, mirrorProbeMs, pulseMs, quietStatusMs, statusMs } from '../limits.ts'
+import { callMs, deadLookMs, handshakeMs, mirrorProbeMs, pulseMs, quietStatusMs, statusMs } from '../limits.ts'
 import { noLog } from './no-log.ts'
 import { Pulse } from './pulse.ts'
 import { Questions } from '../wire/questions.ts'
@@ -281,8 +281,17 @@ export class Core {
     this.#deps.logger.debug('a member changed', { peer: member.peer, state: member.state, incarnation: member.incarnation, sinceMs: Math.round(member.sinceMs) })
     this.#book.rumoured(member.peer, member.hint.addresses)
     this.#gone[member.state === 'dead' || member.state === 'left' ? 'add' : 'delete'](member.peer)
-    // A connection with a machine that vanished would swallow messages for minutes; the next one is dialled anew.
-    if (member.state === 'dead') this.#running?.host.drop(member.peer)
+    if (member.state === 'dead') this.#dropDead(member.peer)
+  }
+
+  /**
+   * A connection with a machine that vanished would swallow messages for minutes; the next one is dialled anew. A new one stays for a moment:
+   * a peer that starts may be too busy with all its handshakes to answer, and would have to do them again.
+   */
+  #dropDead(peer: PeerId): void {
+    const { clock } = this.#deps
+    if (!this.#gone.has(peer) || this.#running?.host.dropOld(peer, handshakeMs, clock.wallMs()) !== true) return
+    clock.after(deadLookMs, () => this.#dropDead(peer))
   }
 
   #rest(waitMs: number, ticked: boolean): void {

@@ -13,12 +13,13 @@ import { multiaddr } from '@multiformats/multiaddr'
 import { createHash } from 'node:crypto'
 import { required } from '../../../protocol/base/assert.ts'
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { connectLimit } from './connect-limit.ts'
 import type { Copies } from './copies.ts'
 import { listenFailed } from '../errors.ts'
 import { gateRegistrar, whenAdmitted } from './gate.ts'
 import { GossipStreams } from './gossip-streams.ts'
 import {
-  addressDialTimeoutMs, dialTimeoutMs, frameMaxBytes, gossipBeatMs, gossipBeatsKept, gossipRestMs, inboundPerSecond, maxConnections, maxPendingInbound, maxStrangers, maxStreamsPerProtocol,
+  addressDialTimeoutMs, dialTimeoutMs, frameMaxBytes, gossipBeatMs, gossipBeatsKept, gossipRestMs, handshakeMs, inboundPerSecond, maxConnections, maxPendingInbound, maxStrangers, maxStreamsPerProtocol,
   requestTimeoutMs,
 } from '../limits.ts'
 import { heardOnly } from './heard-only.ts'
@@ -54,6 +55,8 @@ export interface HostEvents {
   readonly disconnected: (peer: PeerId) => void
 }
 
+const socketOptions = { noDelay: true, keepAlive: true } as const
+
 export class Host {
   readonly #node: Node
   readonly #gossipStreams: GossipStreams
@@ -71,12 +74,12 @@ export class Host {
     const node = await createLibp2p({
       privateKey: options.key,
       addresses: { listen: [...options.listen] },
-      transports: [(components) => oneWrite(tcp({ dialOpts: { noDelay: true, keepAlive: true }, listenOpts: { noDelay: true, keepAlive: true } })(components))],
+      transports: [(components) => connectLimit(oneWrite(tcp({ dialOpts: socketOptions, listenOpts: socketOptions })(components)), addressDialTimeoutMs)],
       connectionEncrypters: [(components) => quietNoise(noise({ crypto: sealing })(components))],
       streamMuxers: [yamux({ maxInboundStreams: maxStreamsPerProtocol, maxOutboundStreams: maxStreamsPerProtocol, enableKeepAlive: false })],
       connectionManager: {
         maxConnections, inboundConnectionThreshold: inboundPerSecond, maxIncomingPendingConnections: maxPendingInbound,
-        dialTimeout: dialTimeoutMs, addressDialTimeout: addressDialTimeoutMs, reconnectRetries: 0,
+        dialTimeout: dialTimeoutMs + handshakeMs, addressDialTimeout: addressDialTimeoutMs + handshakeMs, inboundUpgradeTimeout: handshakeMs, reconnectRetries: 0,
       },
       // Membership is the failure detector; a second one with times of its own would only disagree with it. So yamux asks nobody, either.
       connectionMonitor: { enabled: false },
@@ -158,13 +161,29 @@ export class Host {
     for (const connection of this.#connections(peer)) connection.abort(new Error('dropped'))
   }
 
+  /** Ends the connections with a peer that were made longer ago than `youngMs`. Answers whether others are left. */
+  dropOld(peer: PeerId, youngMs: number, wallMs: number): boolean {
+    for (const connection of this.#connections(peer)) if (Math.abs(wallMs - connection.timeline.open) >= youngMs) connection.abort(new Error('dropped'))
+    return this.connected(peer)
+  }
+
   stop(): Promise<void> {
     return Promise.resolve(this.#node.stop())
   }
 
-  #dial(peer: PeerId, addresses: readonly string[]): Promise<Connection> {
+  /** Also a connection that the peer makes meanwhile will do: our own may lead to a machine that fell silent in the handshake. */
+  async #dial(peer: PeerId, addresses: readonly string[]): Promise<Connection> {
     const targets = addresses.map((address) => multiaddr(`${address}/p2p/${peer}`))
-    return this.#node.dial(targets.length === 0 ? peerIdFromString(peer) : targets, { signal: AbortSignal.timeout(dialTimeoutMs) })
+    const theirs = Promise.withResolvers<Connection>()
+    const opened = ({ detail }: CustomEvent<Connection>): void => {
+      if (detail.remotePeer.toString() === peer) theirs.resolve(detail)
+    }
+    this.#node.addEventListener('connection:open', opened)
+    try {
+      return await Promise.race([this.#node.dial(targets.length === 0 ? peerIdFromString(peer) : targets), theirs.promise])
+    } finally {
+      this.#node.removeEventListener('connection:open', opened)
+    }
   }
 
   /** Open connections with a peer, the newest first. */
@@ -198,6 +217,8 @@ function gossip(trust: Trust, streams: GossipStreams, topic: string, copies: Cop
     maxInboundDataLength: frameMaxBytes,
     // All of them are members. Points are taken from peers that share an address, and from those that are slow.
     scoreParams: { IPColocationFactorWeight: 0, behaviourPenaltyWeight: 0, decayInterval: gossipRestMs },
+    // Each who gets a batch would tell six others not to send it, which they do not anyway: see Gossip's verdict.
+    idontwantMinDataSize: Number.POSITIVE_INFINITY,
     heartbeatInterval: gossipBeatMs,
     mcacheLength: gossipBeatsKept,
     mcacheGossip: gossipBeatsKept,

@@ -26,7 +26,7 @@ export interface LaneDeps {
 type State =
   | { readonly kind: 'idle' }
   | { readonly kind: 'opening' }
-  | { readonly kind: 'waiting'; readonly timer: Timer }
+  | { readonly kind: 'waiting' | 'expecting'; readonly timer: Timer }
   | { readonly kind: 'open'; readonly stream: Stream; readonly sinceMs: number }
   | { readonly kind: 'closed' }
 
@@ -41,10 +41,12 @@ export class Lane {
   #flushing = false
   #stuckSinceMs: number | undefined
 
-  constructor(deps: LaneDeps, eager: boolean) {
+  /** An eager lane dials after `expectedMs`, in which the other side is expected to do so, or as soon as there is something to say. */
+  constructor(deps: LaneDeps, eager: boolean, expectedMs = 0) {
     this.#deps = deps
     this.#eager = eager
-    if (eager) this.#open()
+    if (eager && expectedMs > 0) this.#state = { kind: 'expecting', timer: deps.clock.after(expectedMs, () => this.wake()) }
+    else if (eager) this.#open()
   }
 
   /** Queues a message. */
@@ -54,12 +56,13 @@ export class Lane {
     this.#queueBytes += frame.length
     while (this.#queue.length > laneMaxFrames || this.#queueBytes > laneMaxBytes) this.#queueBytes -= this.#queue.shift()?.length ?? 0
     if (this.#state.kind === 'idle') this.#open()
+    else if (this.#state.kind === 'expecting') this.wake()
     else this.#flushSoon()
   }
 
-  /** The peer connected to us: no reason to wait longer. waiting -> opening. */
+  /** The peer connected to us: no reason to wait longer. waiting, expecting -> opening. */
   wake(): void {
-    if (this.#state.kind !== 'waiting') return
+    if (this.#state.kind !== 'waiting' && this.#state.kind !== 'expecting') return
     this.#state.timer.cancel()
     this.#open()
   }
@@ -82,11 +85,11 @@ export class Lane {
     const state = this.#state
     this.#state = { kind: 'closed' }
     this.#queue = []
-    if (state.kind === 'waiting') state.timer.cancel()
+    if (state.kind === 'waiting' || state.kind === 'expecting') state.timer.cancel()
     if (state.kind === 'open') state.stream.abort(new Error('lane closed'))
   }
 
-  /** idle, waiting -> opening. */
+  /** idle, waiting, expecting -> opening. */
   #open(): void {
     this.#state = { kind: 'opening' }
     this.#deps.open().then((stream) => this.#opened(stream), (error: unknown) => this.#failed(error))

@@ -12,7 +12,7 @@ import type { Logger } from '../../base/logger.ts'
 import { FrameReader, joinFrames } from './frames.ts'
 import type { Host } from './host.ts'
 import { lossOf } from './dial-failure.ts'
-import { frameMaxBytes, fullMeshPeers, helloMaxBytes, helloTimeoutMs, maxMessageStreams, mergeDelayMs } from '../limits.ts'
+import { frameMaxBytes, fullMeshPeers, helloMaxBytes, helloTimeoutMs, maxMessageStreams, mergeDelayMs, newcomerMs } from '../limits.ts'
 import { Lane } from './lane.ts'
 import { readLineage, type LeftIncarnation, type Lineage } from '../lineage.ts'
 import { parseObject } from '../records.ts'
@@ -100,7 +100,7 @@ export class Lanes {
       },
     })
     trust.onChange((peer, trusted) => {
-      if (trusted) this.#ensure(peer)
+      if (trusted) this.#ensure(peer, host.connected(peer) ? 0 : newcomerMs)
       else this.#forget(peer)
     })
     await host.handle(messageProtocol, (from, stream) => this.#accept(from, stream), maxMessageStreams)
@@ -139,8 +139,8 @@ export class Lanes {
     }))
   }
 
-  #ensure(peer: PeerId): void {
-    if (peer !== this.#self && !this.#stopped && this.#staysConnected(peer)) this.#lane(peer)
+  #ensure(peer: PeerId, expectedMs = 0): void {
+    if (peer !== this.#self && !this.#stopped && this.#staysConnected(peer)) this.#lane(peer, expectedMs)
   }
 
   /** Guests take no place from those that hold the state, and have nothing to say to each other. */
@@ -151,7 +151,7 @@ export class Lanes {
     return [...this.#connected].filter((other) => trust.isGuest(other) === isGuest).length < fullMeshPeers
   }
 
-  #lane(peer: PeerId): Lane {
+  #lane(peer: PeerId, expectedMs = 0): Lane {
     let lane = this.#lanes.get(peer)
     if (lane === undefined) {
       const staysConnected = this.#staysConnected(peer)
@@ -170,7 +170,7 @@ export class Lanes {
           if (refused === removedAnswer.refused) this.#events.removed(peer)
           if (other === roleAnswer.other) this.#events.otherRole(peer)
         },
-      }, staysConnected)
+      }, staysConnected, expectedMs)
       this.#lanes.set(peer, lane)
     }
     return lane

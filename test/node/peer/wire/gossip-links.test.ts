@@ -102,6 +102,21 @@ describe('peer / gossip between hosts', function () {
     })
   }
 
+  it('who gets a batch says nothing of it to the others', async () => {
+    const all = await start(3)
+    withoutOffers(all)
+    const [leader, ...others] = all
+    assert.ok(leader !== undefined)
+    await connect(all)
+    await eventually('there is a mesh', () => others.every(({ host }) => (Reflect.get(host.gossip, 'mesh') as Map<string, ReadonlySet<string>>).get(topic)?.size === 2))
+    let said = 0
+    for (const { host } of others) Reflect.set(host.gossip, 'sendIDontWants', () => said++)
+    assert.equal(typeof Reflect.get(leader.host.gossip, 'sendIDontWants'), 'function')
+    leader.gossip.publish(batchOf(leader, 5, 2_000))
+    await eventually('all have it', () => others.every(({ got }) => got.length === 1))
+    assert.equal(said, 0)
+  })
+
   it('who has it from its publisher passes it on only when it is said again, to whom no link leads from there', async () => {
     const all = await start(3)
     withoutOffers(all)

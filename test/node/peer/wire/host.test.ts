@@ -1,0 +1,86 @@
+// Connections of real hosts on loopback with peers that are late or silent.
+import { equal, ok, rejects } from 'node:assert/strict'
+import { once } from 'node:events'
+import { connect, createServer, type Server, type Socket } from 'node:net'
+import { createPeerKey } from '../../../../node/identity/peer-key.ts'
+import { addressDialTimeoutMs, handshakeMs } from '../../../../node/peer/limits.ts'
+import { Host } from '../../../../node/peer/wire/host.ts'
+import { Trust } from '../../../../node/peer/wire/trust.ts'
+
+const greeting = '/test/greeting'
+
+describe('peer / host', function () {
+  this.timeout(30_000)
+  const hosts: Host[] = []
+  const servers: Server[] = []
+  const sockets: Socket[] = []
+  afterEach(async () => {
+    await Promise.all(hosts.splice(0).map((host) => host.stop()))
+    for (const socket of sockets.splice(0)) socket.destroy()
+    for (const server of servers.splice(0)) server.close()
+  })
+
+  async function two() {
+    const keys = [await createPeerKey(), await createPeerKey()] as const
+    const start = async (key: (typeof keys)[0]) => {
+      const host = await Host.create(new Trust('', keys.map(({ peerId }) => peerId), []), { key: key.key, listen: ['/ip4/127.0.0.1/tcp/0'], topic: undefined })
+      hosts.push(host)
+      await host.handle(greeting, (_from, stream) => void stream.close())
+      return { host, id: key.peerId }
+    }
+    return [await start(keys[0]), await start(keys[1])] as const
+  }
+
+  /** An address whose kernel takes connections, whatever `taken` then does. */
+  async function door(taken: (socket: Socket) => void) {
+    const server = createServer((socket) => {
+      sockets.push(socket.on('error', () => undefined))
+      taken(socket)
+    })
+    servers.push(server)
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    return { server, addresses: [`/ip4/127.0.0.1/tcp/${(server.address() as { port: number }).port}`] }
+  }
+
+  it('waits for the handshake of a machine that has taken the connection', async () => {
+    const [ant, bee] = await two()
+    const { addresses } = await door((socket) => setTimeout(() => {
+      const far = connect(Number(bee.host.addresses()[0]?.split('/')[4]), '127.0.0.1').on('error', () => undefined)
+      sockets.push(far)
+      socket.pipe(far).pipe(socket)
+    }, addressDialTimeoutMs + 300))
+    equal((await ant.host.open(bee.id, addresses, greeting)).protocol, greeting)
+    equal(sockets.length, 2)
+  })
+
+  it('takes the connection that the peer makes while its own dial hangs', async () => {
+    const [ant, bee] = await two()
+    const { server, addresses } = await door(() => undefined)
+    const startMs = performance.now()
+    const opening = ant.host.open(bee.id, addresses, greeting)
+    await once(server, 'connection')
+    await bee.host.open(ant.id, ant.host.addresses(), greeting)
+    equal((await opening).protocol, greeting)
+    ok(performance.now() - startMs < handshakeMs)
+  })
+
+  it('gives up a handshake when it stops', async () => {
+    const [ant, bee] = await two()
+    const { server, addresses } = await door((socket) => socket.resume())
+    const refused = rejects(ant.host.open(bee.id, addresses, greeting))
+    const [socket] = await once(server, 'connection')
+    const closed = new Promise((resolve) => socket.once('close', resolve))
+    await once(socket, 'data')
+    const startMs = performance.now()
+    await ant.host.stop()
+    await Promise.all([refused, closed])
+    ok(performance.now() - startMs < handshakeMs / 2)
+  })
+
+  it('drops old connections and keeps new ones', async () => {
+    const [ant, bee] = await two()
+    await ant.host.open(bee.id, bee.host.addresses(), greeting)
+    equal(ant.host.dropOld(bee.id, 60_000, Date.now()), true)
+    equal(ant.host.dropOld(bee.id, 60_000, Date.now() + 60_000), false)
+  })
+})
