@@ -40,6 +40,8 @@ const question = Buffer.from(JSON.stringify({ what: 'state' }))
 
 export class StateComparison {
   readonly #deps: StateComparisonDeps
+  /** The newest checkpoint that others have confirmed. Until there is another one, they would only say the same again. */
+  #confirmed: StateCheckpoint | undefined
 
   constructor(deps: StateComparisonDeps) {
     this.#deps = deps
@@ -54,8 +56,12 @@ export class StateComparison {
   /** Asks some others and acts on what they say. */
   async compare(): Promise<void> {
     const { others, ask, checkpoints, logger, wrong } = this.#deps
+    const newest = checkpoints().at(-1)
+    if (newest === undefined || newest === this.#confirmed) return
     const replies = await Promise.all(others().slice(0, comparedPeers).map((peer) => ask(peer, question)))
-    const verdict = judge(checkpoints(), replies.map((reply) => ('frame' in reply ? readCheckpoints(reply.frame) : [])))
+    const theirs = replies.map((reply) => ('frame' in reply ? readCheckpoints(reply.frame) : []))
+    if (judge([newest], theirs).kind === 'equal') this.#confirmed = newest
+    const verdict = judge(checkpoints(), theirs)
     if (verdict.kind === 'unclear') {
       logger.error('the states of peers differ at the same index, and no majority says whose is right', { index: verdict.index })
     } else if (verdict.kind === 'wrong') {

@@ -4,7 +4,7 @@ import { strict as assert } from 'node:assert'
 import { existsSync } from 'node:fs'
 import type { Transaction } from '../../../../protocol/message/transaction.ts'
 import { silentLogger, type Logger } from '../../../../node/base/logger.ts'
-import { judge } from '../../../../node/peer/snapshots/state-comparison.ts'
+import { judge, StateComparison } from '../../../../node/peer/snapshots/state-comparison.ts'
 import { checkpointEntries } from '../../../../node/store/limits.ts'
 import type { StateCheckpoint } from '../../../../node/store/types.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -31,6 +31,29 @@ describe('peer / state comparison', function () {
     assert.deepEqual(judge(marks('a', 'x'), [marks('a', 'b'), marks('a', 'c')]), { kind: 'unclear', index: at })
     assert.deepEqual(judge(marks('a'), [[], []]), { kind: 'unknown' })
     assert.deepEqual(judge([], [marks('a')]), { kind: 'unknown' })
+  })
+
+  it('asks until somebody has confirmed its newest checkpoint, and then not before there is another', async () => {
+    const own: StateCheckpoint[] = []
+    let theirs: StateCheckpoint[] = []
+    let questions = 0
+    const ask = () => Promise.resolve({ frame: Buffer.from(JSON.stringify({ checkpoints: theirs, question: ++questions })) })
+    const comparison = new StateComparison({ checkpoints: () => own, ask, others: () => ['bee'], logger: silentLogger, wrong: () => assert.fail('nobody is outvoted') })
+    const askedTwice = async (): Promise<number> => {
+      questions = 0
+      await comparison.compare()
+      await comparison.compare()
+      return questions
+    }
+    assert.equal(await askedTwice(), 0)
+    own.push({ index: 64, hash: 'a' })
+    assert.equal(await askedTwice(), 2)
+    theirs = [...own]
+    assert.equal(await askedTwice(), 1)
+    own.push({ index: 128, hash: 'b' })
+    assert.equal(await askedTwice(), 2)
+    theirs.push({ index: 128, hash: 'x' })
+    assert.equal(await askedTwice(), 2)
   })
 
   it('a flipped bit in one memory: that peer gives its state up and gets it from the others', async () => {
