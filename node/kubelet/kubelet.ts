@@ -463,6 +463,7 @@ class NodeKubelet implements Kubelet {
   async #removeLeftFolders(): Promise<void> {
     const roots = [join(this.#options.dataDirectory, 'pods'), this.#options.volatileDirectory]
     const found = new Set((await Promise.all(roots.map((root) => readdir(root)))).flat())
+    if ([...found, ...this.#guard.known(), ...this.#devices.holders()].every((uid) => this.#workers.has(uid))) return
     // What still runs of a Pod that is gone may only be found in a moment: until it has ended it needs all that it has.
     const inRuntime = new Set((await this.#deps.runtime.listSandboxes()).map(({ podUid }) => podUid))
     const isLeft = (uid: string): boolean => !this.#workers.has(uid) && !this.#orphans.has(uid) && !inRuntime.has(uid)

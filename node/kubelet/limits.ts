@@ -159,6 +159,8 @@ export const leaseDurationSeconds = 240
 export const leaseAgainMs = 2_000
 /** How often the Node's status is computed; it is written when it changed. */
 export const nodeStatusCheckMs = 10_000
+/** The runtime's images are listed for it this often, as in Kubernetes, and at once if one was loaded. */
+export const nodeImagesMs = 30_000
 /** The Node's status is written at least this often. */
 export const nodeStatusReportMs = 300_000
 /** How often it is looked which images are in use, and whether the disk has room. */

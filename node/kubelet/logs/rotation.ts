@@ -33,6 +33,7 @@ export async function removeLog(path: string): Promise<void> {
 export async function rotateLogs(logDirectory: string, runtime: Runtime, limits: RotationLimits = defaults): Promise<void> {
   const folders = new Map<string, string>()
   for (const entry of await readdir(logDirectory).catch(ifMissing([]))) folders.set(entry.slice(entry.lastIndexOf('_') + 1), join(logDirectory, entry))
+  if (folders.size === 0) return
   await oneByOne(await runtime.listContainers(), async (container) => {
     const pod = folders.get(container.labels[podUidLabel] ?? '')
     if (pod === undefined || container.state !== 'running') return

@@ -10,7 +10,7 @@ import type { Node } from '../../objects/generated/core-v1.ts'
 import type { DeviceAmounts } from '../devices/stock.ts'
 import { runtimeError } from '../errors.ts'
 import type { Images } from '../images/images.ts'
-import { leaseAgainMs, leaseDurationSeconds, leaseRenewMs, nodeStatusCheckMs, nodeStatusReportMs, unreadyGraceMs } from '../limits.ts'
+import { leaseAgainMs, leaseDurationSeconds, leaseRenewMs, nodeImagesMs, nodeStatusCheckMs, nodeStatusReportMs, unreadyGraceMs } from '../limits.ts'
 import { readUse } from '../machine.ts'
 import type { Machine } from '../machine.ts'
 import type { Runtime } from '../runtime/types.ts'
@@ -50,6 +50,8 @@ export class NodeAgent {
   #stopped = true
   #warned = false
   #isHurried = false
+  /** When the runtime is asked next what `#seen` has. */
+  #lookDueMs = 0
   #unreadySinceMs: number | undefined
   /** What the runtime said when it answered last: its images do not vanish because it restarts. */
   #seen: Pick<NodeFacts, 'images' | 'handlers'> & { readonly version: { readonly name: string; readonly version: string } } = { version: { name: 'containerd', version: 'unknown' }, images: [], handlers: [] }
@@ -82,6 +84,7 @@ export class NodeAgent {
   /** Something worth reporting may have changed. */
   hurry(): void {
     if (this.#stopped) return
+    this.#lookDueMs = 0
     // What is being written now may have been looked up before.
     if (this.#statusTimer === undefined) this.#isHurried = true
     else {
@@ -112,10 +115,8 @@ export class NodeAgent {
       if (!runtimeError.is(error)) throw error
       return { runtimeReady: false, networkReady: false, message: error.message, handlers: [] }
     })
-    if (status.runtimeReady) {
-      const [version, images] = await Promise.all([runtime.version(), this.#deps.images.list()])
-      this.#seen = { version, images, handlers: status.handlers }
-    }
+    if (!status.runtimeReady) this.#lookDueMs = 0
+    else if (this.#deps.clock.bootMs() >= this.#lookDueMs) await this.#look(status.handlers)
     const hasNetwork = this.#deps.networkReady()
     return {
       machine,
@@ -131,6 +132,19 @@ export class NodeAgent {
         networkReady: status.networkReady && hasNetwork,
         message: hasNetwork ? status.message : 'the Pod network of this peer is not set up yet',
       },
+    }
+  }
+
+  async #look(handlers: NodeFacts['handlers']): Promise<void> {
+    const { clock, images, runtime } = this.#deps
+    // Before the questions: whoever hurries meanwhile gets another look.
+    this.#lookDueMs = clock.bootMs() + nodeImagesMs
+    try {
+      const [version, listed] = await Promise.all([runtime.version(), images.list()])
+      this.#seen = { version, images: listed, handlers }
+    } catch (error) {
+      this.#lookDueMs = 0
+      throw error
     }
   }
 

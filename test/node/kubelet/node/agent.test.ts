@@ -56,6 +56,20 @@ describe('kubelet / node / agent', () => {
     })
     deepEqual(bench.api.writes.filter((each) => each.includes('nodes/n1')).length <= 2, true)
   })
+  it('lists the images for every third status, and reports a new one', async () => {
+    await eventually('ready', async () => await ready() === 'True')
+    const [status, version] = [bench.runtime.status.bind(bench.runtime), bench.runtime.version.bind(bench.runtime)]
+    let [looks, listings] = [0, 0]
+    bench.runtime.status = () => (looks++, status())
+    bench.runtime.version = () => (listings++, version())
+    bench.runtime.listImages = () => Promise.resolve([{ id: 'sha256:1', tags: ['registry.example/new:1'], digests: [], sizeBytes: 7 }] as never)
+    await eventually('six looks', () => {
+      bench.clock.advance(2_000)
+      return looks >= 6
+    })
+    equal(listings >= 1 && listings <= 3, true)
+    await eventually('the image', async () => JSON.stringify((await bench.node())?.status?.images).includes('registry.example/new:1'))
+  })
   it('lets Pods take what others advertise, as long as they do', async () => {
     await eventually('ready', async () => await ready() === 'True')
     for (const dongles of ['4', null]) {
