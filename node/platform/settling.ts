@@ -3,6 +3,7 @@
 import { performance } from 'node:perf_hooks'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { isMainThread } from 'node:worker_threads'
 import { keepCompiledCode } from './linked/kept-code.ts'
 
 /** By then it has run what a start runs. Later: a daemon that is killed so soon comes back more slowly. */
@@ -21,9 +22,24 @@ const lookMs = 5_000
 /** From here on a heap has many objects that stay. */
 export const largeHeapBytes = 100 * 1024 * 1024
 
+/**
+ * V8 optimises a function after so many calls, where it would after 500. Work reaches either at once. But an idle daemon reaches 500 with
+ * a thousand functions within minutes, which took a fifth of its processor time and 6 MiB, and saved less.
+ */
+const optimisedAfterCalls = 5_000
+
+let isSettled = false
+
+/** Whether this thread has given back what its start has used. */
+export const hasSettled = (): boolean => isSettled
+
 /** Call once, when the thread has what it runs. */
 export function settle(): void {
-  setTimeout(keepCompiledCode, keepAfterMs).unref()
+  setTimeout(() => {
+    keepCompiledCode()
+    // For all threads, and the main thread is the last: code that is kept from now on would be refused by a V8 with the usual flags.
+    if (isMainThread) setFlagsFromString(`--invocation-count-for-maglev=${optimisedAfterCalls}`)
+  }, keepAfterMs).unref()
   lookAfter(settledAfterMs - lookMs)
 }
 
@@ -31,7 +47,8 @@ function lookAfter(waitMs: number): void {
   setTimeout(() => {
     const before = performance.eventLoopUtilization()
     setTimeout(() => {
-      if (performance.eventLoopUtilization(before).utilization <= restfulShare) collectGarbage()
+      isSettled = performance.eventLoopUtilization(before).utilization <= restfulShare
+      if (isSettled) collectGarbage()
       else lookAfter(0)
     }, lookMs).unref()
   }, waitMs).unref()

@@ -6,6 +6,9 @@ import { ifMissing } from '../failures.ts'
 /** Longer tables are not read: the thread would stand still for them. */
 const longestBytes = 256 * 1024
 
+/** One for all readings: V8 counts a new one as memory in use, and looks through the whole heap of an idle daemon for that. */
+const bytes = Buffer.allocUnsafe(longestBytes)
+
 /** The whole table; undefined when there is none, or one that is too long. */
 export function kernelTable(file: string): string | undefined {
   let handle: number
@@ -15,7 +18,6 @@ export function kernelTable(file: string): string | undefined {
     return ifMissing(undefined)(error)
   }
   try {
-    const bytes = Buffer.allocUnsafe(longestBytes)
     let length = 0
     while (length < bytes.length) {
       const read = readSync(handle, bytes, length, bytes.length - length, null)
