@@ -35,6 +35,8 @@ export interface Exchange {
   readonly connection?: string
   /** Aborted when the client goes away. */
   readonly signal: AbortSignal
+  /** Calls `tell` with the reason of that signal instead, without making one. One listener only. */
+  onGone(tell: (reason: Error) => void): void
   /** The whole body. `arrived` is told of each part, and may throw to take no more. */
   body(limitBytes: number, arrived?: (sizeBytes: number) => void): Promise<Uint8Array>
   /** The body as it comes, however long it is, instead of all at once. */
@@ -65,10 +67,17 @@ const unverified: ClientCertificate = { commonName: '', organizations: [], expir
 class Presence {
   #isOver = false
   #controller: AbortController | undefined
+  #tell: ((reason: Error) => void) | undefined
 
   over(): void {
     this.#isOver = true
     this.#controller?.abort(clientGone)
+    this.#tell?.(clientGone)
+  }
+
+  onGone(tell: (reason: Error) => void): void {
+    this.#tell = tell
+    if (this.#isOver) tell(clientGone)
   }
 
   get signal(): AbortSignal {
@@ -117,6 +126,7 @@ export function exchangeOfHttp1(request: IncomingMessage, response: ServerRespon
     certificate: isTls(socket) ? clientCertificate(socket) : undefined,
     connection: connectionOf(socket),
     get signal() { return presence.signal },
+    onGone: (tell) => presence.onGone(tell),
     body: (limitBytes, arrived) => readAll(request, limitBytes, arrived),
     pieces: () => piecesOf(request),
     respond: (code, headers, parts) => {
@@ -152,6 +162,7 @@ export function exchangeOfHttp2(stream: ServerHttp2Stream, headers: Http2Headers
     certificate: socket !== undefined && isTls(socket) ? clientCertificate(socket) : undefined,
     ...(socket === undefined ? {} : { connection: connectionOf(socket) }),
     get signal() { return presence.signal },
+    onGone: (tell) => presence.onGone(tell),
     body: (limitBytes, arrived) => readAll(stream, limitBytes, arrived),
     pieces: () => piecesOf(stream),
     respond: (code, given, parts) => {
@@ -181,25 +192,36 @@ const mutable = (headers: Headers): { [name: string]: string | string[] } =>
 
 const sizeOf = (parts: readonly Uint8Array[]): number => parts.reduce((sum, part) => sum + part.length, 0)
 
-async function readAll(source: Readable, limitBytes: number, arrived: (sizeBytes: number) => void = () => undefined): Promise<Uint8Array> {
-  const chunks: Buffer[] = []
-  let sizeBytes = 0
-  // A source that is given up half-way must live on to carry the answer.
-  for await (const chunk of source.iterator({ destroyOnReturn: false })) {
-    const bytes = Buffer.from(chunk)
-    sizeBytes += bytes.length
-    // What comes beyond the limit is read and dropped, so that the client gets to see the answer.
-    if (sizeBytes <= limitBytes) {
-      arrived(bytes.length)
-      chunks.push(bytes)
+/** By events: an iterator over the stream costs more than decoding a small body. */
+function readAll(source: Readable, limitBytes: number, arrived: (sizeBytes: number) => void = () => undefined): Promise<Uint8Array> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = []
+    let sizeBytes = 0
+    // A source that is given up half-way must live on to carry the answer.
+    const giveUp = (error: unknown): void => {
+      source.off('data', take).pause()
+      reject(error)
     }
-    if (sizeBytes > limitBytes * 4) {
-      source.destroy()
-      break
+    const take = (chunk: Buffer): void => {
+      sizeBytes += chunk.length
+      if (sizeBytes > limitBytes * 4) {
+        giveUp(new BodyTooLarge())
+        source.destroy()
+      }
+      // What comes beyond the limit is read and dropped, so that the client gets to see the answer.
+      if (sizeBytes > limitBytes) return
+      try {
+        arrived(chunk.length)
+        chunks.push(chunk)
+      } catch (error) {
+        giveUp(error)
+      }
     }
-  }
-  if (sizeBytes > limitBytes) throw new BodyTooLarge()
-  return chunks.length === 1 && chunks[0] !== undefined ? chunks[0] : Buffer.concat(chunks)
+    if (source.readableEnded) return resolve(new Uint8Array())
+    if (source.destroyed) return reject(clientGone)
+    source.on('data', take).once('error', reject).once('close', () => reject(clientGone))
+    source.once('end', () => (sizeBytes > limitBytes ? reject(new BodyTooLarge()) : resolve(Buffer.concat(chunks))))
+  })
 }
 
 async function* piecesOf(source: Readable): AsyncGenerator<Uint8Array> {

@@ -115,9 +115,9 @@ export class Front {
     const { clock, flows, room } = this.#deps
     const held: Release[] = []
     const limit = new TimeLimit(clock, isLongRunning(info) ? undefined : requestTimeoutMs)
-    let signal: AbortSignal | undefined
+    exchange.onGone((reason) => limit.abandon(reason))
     const body = bodyOf(exchange, (sizeBytes) => void held.push(room.take('bodies', user, sizeBytes)))
-    const call: Call = { method: exchange.method, path, query, user, body, userAgent: exchange.headers['user-agent'] ?? '', headers: exchange.headers, get signal() { return signal ??= AbortSignal.any([exchange.signal, limit.signal]) } }
+    const call: Call = { method: exchange.method, path, query, user, body, userAgent: exchange.headers['user-agent'] ?? '', headers: exchange.headers, get signal() { return limit.signal } }
     try {
       if (!isLongRunning(info)) {
         // Who sends slowly keeps nobody else waiting: only what is there takes a place.

@@ -7,6 +7,7 @@ export class TimeLimit {
   readonly #timer: Timer | undefined
   #controller: AbortController | undefined
   #over: Error | undefined
+  #abandoned: Error | undefined
   #reject: (error: Error) => void = () => undefined
 
   /** Without `forMs` there is no limit. */
@@ -14,11 +15,18 @@ export class TimeLimit {
     this.#timer = forMs === undefined ? undefined : clock.after(forMs, () => this.#end(requestTimeout('request did not complete within the allotted timeout')))
   }
 
-  /** Aborted when the time is over. */
+  /** Aborted when the time is over, or nobody waits any more. */
   get signal(): AbortSignal {
     this.#controller ??= new AbortController()
-    if (this.#over !== undefined) this.#controller.abort(this.#over)
+    const reason = this.#over ?? this.#abandoned
+    if (reason !== undefined) this.#controller.abort(reason)
     return this.#controller.signal
+  }
+
+  /** Nobody waits for the answer any more. */
+  abandon(reason: Error): void {
+    this.#abandoned = reason
+    this.#controller?.abort(reason)
   }
 
   /** What the work answers; throws 504 when the time is over. One work at a time. */
