@@ -7,6 +7,8 @@ import { answer, benchOptions, type Figure, rounded } from './figures.ts'
 import { timeUsed } from './parts/processor-time.ts'
 
 const bounds = { residentMiB: 180, cpuPercent: 1, sentKilobytesPerSecond: 1.5 } as const
+/** Of a cluster of `--home` with more peers, which probe each other. It holds for their mean: the leader has more to do for each of them. */
+const many = { fromPeers: 4, cpuPercent: 1.5 } as const
 
 /** What a fresh cluster does once, such as making its first objects and giving back what starting has used, is over by then. */
 const settleMs = { full: 45_000, quick: 3_000 } as const
@@ -61,7 +63,7 @@ async function measure(cluster: BenchCluster, quick: boolean): Promise<readonly 
   const after = await Promise.all(peers.map((peer) => read(cluster, peer.pid, peer.machinePid)))
   const seconds = (performance.now() - startMs) / 1000
   for (const peer of peers) await cluster.inNetworkAt(peer.machinePid, 'nft', 'delete', 'table', 'ip', table)
-  return peers.flatMap((peer, i): readonly Figure[] => {
+  const figures = peers.flatMap((peer, i): readonly Figure[] => {
     const [first, last] = [before[i], after[i]]
     if (first === undefined || last === undefined) return []
     const rates = [...last.sent].map(([address, bytes]) => (bytes - (first.sent.get(address) ?? 0)) / seconds / 1000)
@@ -71,6 +73,17 @@ async function measure(cluster: BenchCluster, quick: boolean): Promise<readonly 
       { name: `${peer.name}: sent to one other peer`, value: rounded(Math.max(...rates)), unit: 'kB/s', atMost: bounds.sentKilobytesPerSecond },
     ]
   })
+  return peers.length < many.fromPeers ? figures : figuresOfMany(figures)
+}
+
+/** The mean processor time in place of each peer's. The highest is shown, and has no bound. */
+function figuresOfMany(figures: readonly Figure[]): readonly Figure[] {
+  const percents = figures.filter(({ unit }) => unit === '%').map(({ value }) => value)
+  return [
+    ...figures.filter(({ unit }) => unit !== '%'),
+    { name: 'processor time, mean', value: rounded(percents.reduce((sum, one) => sum + one, 0) / percents.length), unit: '%', atMost: many.cpuPercent },
+    { name: 'processor time, highest', value: Math.max(...percents), unit: '%', atLeast: 0 },
+  ]
 }
 
 async function main(): Promise<number> {
