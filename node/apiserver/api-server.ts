@@ -157,6 +157,11 @@ export class ApiServer implements Startable {
     }
   }
 
+  /** The Pods that are bound to a node, as this peer has them now. */
+  podsOn(node: string): Iterable<JsonObject> {
+    return this.#inProcess.handler.podsOn(node)
+  }
+
   /** New connections get this certificate. */
   renew(serving: ServingCertificate): void {
     for (const listener of this.#listeners) listener.renew(serving)

@@ -3,6 +3,7 @@
 import type { Tokens } from '../identity/tokens.ts'
 import { mastersGroup, nodeOf } from '../identity/users.ts'
 import type { User } from '../identity/users.ts'
+import type { JsonObject } from '../objects/json.ts'
 import type { ResourceDefinition } from '../resources/types.ts'
 import { attributesOf, decide, refusal } from './access/authorizing.ts'
 import type { Aggregation } from './aggregation.ts'
@@ -58,6 +59,11 @@ export class Handler {
     const { rest } = deps
     const pods = new PodsByNode(rest)
     this.#nodeView = { podsOn: (node) => pods.on(node), find: (group, resource, namespace, name) => findObject(rest, group, resource, namespace, name), isGuest: rest.isGuest }
+  }
+
+  /** The Pods that are bound to a node, as this peer has them now. */
+  podsOn(node: string): Iterable<JsonObject> {
+    return this.#nodeView.podsOn(node)
   }
 
   /** Throws the refusal unless the user may. */

@@ -20,13 +20,13 @@ export class Informers {
     this.#options = options
   }
 
-  /** The informer of a kind; made at the first call, started when the others are. */
-  of<T extends ApiObject>(type: ResourceType<T>): Informer<T> {
-    const key = `${groupVersion(type)}/${type.resource}`
+  /** The informer of a kind, or of those of it with certain fields; made at the first call, started when the others are. */
+  of<T extends ApiObject>(type: ResourceType<T>, fieldSelector?: string): Informer<T> {
+    const key = `${groupVersion(type)}/${type.resource}?${fieldSelector ?? ''}`
     const known = this.#informers.get(key)
     // One kind has one type: the map is keyed by what names the kind.
     if (known !== undefined) return known as Informer<T>
-    const informer = new InformerOfKind<T>(this.#deps, type, this.#options)
+    const informer = new InformerOfKind<T>(this.#deps, type, fieldSelector === undefined ? this.#options : { ...this.#options, narrow: { fieldSelector } })
     this.#informers.set(key, informer)
     if (this.#started) informer.start()
     return informer

@@ -9,7 +9,6 @@ import type { Metrics } from '../base/metrics.ts'
 import type { Client } from '../client/client.ts'
 import { createEventRecorder } from '../client/event-recorder.ts'
 import type { Informers } from '../client/informers.ts'
-import { pods } from '../client/resource-types.ts'
 import type { Transport } from '../client/types.ts'
 import { refusedDeed } from '../identity/deeds.ts'
 import { namesImage } from '../kubelet/images/names.ts'
@@ -18,7 +17,9 @@ import { callRecorder } from '../kubelet/runtime/call-metrics.ts'
 import { criRuntime } from '../kubelet/runtime/cri.ts'
 import type { Kubelet, ServerCertificates } from '../kubelet/types.ts'
 import { Network } from '../network/network.ts'
+import type { Pod } from '../objects/generated/core-v1.ts'
 import { guestLabel } from '../objects/guest-nodes.ts'
+import type { JsonOf } from '../objects/typed-json.ts'
 import type { Peer } from '../peer/peer.ts'
 import type { Journal } from '../store/journal/journal.ts'
 import type { StateStore } from '../store/types.ts'
@@ -54,6 +55,8 @@ export interface MemberDeps {
 export interface MachineAccess {
   readonly informers: Informers
   readonly access: ClusterAccess
+  /** The Pods of another machine, as far as this one knows what they run. */
+  readonly podsOn: (node: string) => Iterable<JsonOf<Pod>>
   /** As this machine's Node. */
   readonly node: Transport
   /** As somebody who may read this Node's volumes and write their finalizers. */
@@ -75,7 +78,6 @@ export const archivesDirectory = ({ dataDirectory }: Settings): string => join(d
 export async function runMachine({ clock, logger, metrics, random, store, peer, run }: MemberDeps, options: Settings, address: string, api: MachineAccess): Promise<Machine> {
   const { file: { name, role } } = peer.identity
   const { informers, access } = api
-  const podInformer = informers.of(pods)
   const networkLogger = logger.child('network')
   const network = await run(
     new Network(
@@ -103,7 +105,7 @@ export async function runMachine({ clock, logger, metrics, random, store, peer, 
       admitPod: (uid, addresses) => network.admitPod(uid, addresses),
       preferAddress: (wanted) => network.preferAddress(wanted),
       imageFromPeers: (image, file) => imageFromPeers({ membership: fullPeers(peer), find: (node) => access.endpoint(node), self: name, below: (bound) => random.integer(bound) }, image, file),
-      machineRefusal: (certificate, kind, image = '') => refusedDeed(certificate, kind, peer.peers(), (node) => podInformer.cache.list().some((pod) => pod.spec?.nodeName === node && namesImage(pod, image))),
+      machineRefusal: (certificate, kind, image = '') => refusedDeed(certificate, kind, peer.peers(), (node) => [...api.podsOn(node)].some((pod) => namesImage(pod, image))),
       packageFile: (hash) => upgrader.station?.packageFile(hash),
       networkReady: () => network.ready(),
     },

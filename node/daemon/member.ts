@@ -80,7 +80,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   await run(new RemovalWatch({ store, removed: (isChanged) => api.dropStrangers(isChanged) }))
   await run({ start: () => Promise.resolve(informers.start()), stop: () => informers.stop() })
   const { network, kubelet, upgrader } = await runMachine(deps, options, address, {
-    informers, access, events: client, node: api.transport({ name: `system:node:${name}`, groups: [nodesGroup, authenticatedGroup] }),
+    informers, access, podsOn: (node) => api.podsOn(node), events: client, node: api.transport({ name: `system:node:${name}`, groups: [nodesGroup, authenticatedGroup] }),
     // A node's own rights do not reach so far.
     volumes: api.transport({ name: 'system:shoal:local-path', groups: [mastersGroup] }),
   })

@@ -11,12 +11,10 @@ import { behind, storeClosed } from '../../store/errors.ts'
 import type { StateWatch, StoredValue } from '../../store/types.ts'
 import type { Rest } from '../rest.ts'
 import type { Storage } from '../storage.ts'
+import { textsNamed } from '../stored-texts.ts'
 
-/** By the keys of Pods. */
-interface Homes {
-  readonly nodeOf: Map<string, string>
-  readonly podsOn: Map<string, Map<string, JsonObject>>
-}
+/** The Pods that may be on each node, by their keys: they name it. They are decoded when somebody asks for that node. */
+type Homes = Map<string, Map<string, StoredValue>>
 
 export class PodsByNode {
   readonly #storage: Storage
@@ -31,15 +29,16 @@ export class PodsByNode {
   /** The Pods that are bound to a node, as this peer has them now. */
   on(node: string): Iterable<JsonObject> {
     this.#homes ??= this.#begin()
-    return this.#homes.podsOn.get(node)?.values() ?? []
+    const named = node === '' ? undefined : this.#homes.get(node)
+    return named?.values().map((stored) => this.#storage.decode(this.#kind, stored)).filter((pod: JsonOf<Pod>) => stringIn(pod, 'spec', 'nodeName') === node) ?? []
   }
 
   #begin(): Homes {
     const { store } = this.#storage
     const prefix = this.#storage.prefix(this.#kind, '')
-    const homes: Homes = { nodeOf: new Map(), podsOn: new Map() }
+    const homes: Homes = new Map()
     const watch = store.watch(prefix, store.revision())
-    for (const stored of store.range(prefix).items) this.#put(homes, stored)
+    for (const stored of store.range(prefix).items) put(homes, stored)
     void this.#follow(homes, watch)
     return homes
   }
@@ -48,30 +47,26 @@ export class PodsByNode {
   async #follow(homes: Homes, watch: StateWatch): Promise<void> {
     try {
       for (;;) for (const event of (await watch.next()).events) {
-        if (event.kind === 'put') this.#put(homes, event.value)
-        else remove(homes, event.previous.key)
+        if (event.previous !== undefined) remove(homes, event.previous)
+        if (event.kind === 'put') put(homes, event.value)
       }
     } catch (error) {
       this.#homes = undefined
       if (!behind.is(error) && !storeClosed.is(error)) throw error
     }
   }
-
-  #put(homes: Homes, stored: StoredValue): void {
-    const pod: JsonOf<Pod> = this.#storage.decode(this.#kind, stored)
-    const node = stringIn(pod, 'spec', 'nodeName')
-    if (homes.nodeOf.get(stored.key) !== node) remove(homes, stored.key)
-    if (node === '') return
-    homes.nodeOf.set(stored.key, node)
-    const pods = homes.podsOn.get(node) ?? new Map<string, JsonObject>()
-    homes.podsOn.set(node, pods.set(stored.key, pod))
-  }
 }
 
-function remove({ nodeOf, podsOn }: Homes, key: string): void {
-  const node = nodeOf.get(key) ?? ''
-  nodeOf.delete(key)
-  const pods = podsOn.get(node)
-  pods?.delete(key)
-  if (pods?.size === 0) podsOn.delete(node)
+const nodeNamesIn = textsNamed('nodeName')
+
+function put(homes: Homes, stored: StoredValue): void {
+  for (const node of nodeNamesIn(stored.value)) homes.set(node, (homes.get(node) ?? new Map<string, StoredValue>()).set(stored.key, stored))
+}
+
+function remove(homes: Homes, { key, value }: StoredValue): void {
+  for (const node of nodeNamesIn(value)) {
+    const pods = homes.get(node)
+    pods?.delete(key)
+    if (pods?.size === 0) homes.delete(node)
+  }
 }

@@ -19,7 +19,7 @@ import { allocationChanges, commitGuarded, fenceGuards, putObject, versionGuard 
 import type { Guard } from './committing.ts'
 import { putConverted } from './conversions.ts'
 import { deleteCollectionWorkers, deletedTogether } from '../limits.ts'
-import { integer, readListOptions, selects } from './list-options.ts'
+import { integer, readListOptions, storedSelector } from './list-options.ts'
 import { listObjects } from './reading.ts'
 import { truthy } from '../request-info.ts'
 import { admissionWorld, metadataText, withMetadata } from '../rest.ts'
@@ -204,7 +204,7 @@ export async function deleteCollection(rest: Rest, call: Call, definition: Resou
   const { selection } = readListOptions(call.query, definition)
   const list = await listObjects(rest.storage, call, definition, namespace)
   if (list.kind !== 'list') return list
-  const waiting = list.items.filter((stored) => selects(selection, definition, rest.storage.decode(definition, stored)))
+  const waiting = list.items.filter(storedSelector(selection, definition, rest.storage))
   const each = Math.min(deletedTogether, Math.ceil(waiting.length / deleteCollectionWorkers))
   const worker = async (): Promise<void> => {
     for (let some = waiting.splice(0, each); some.length > 0; some = waiting.splice(0, each)) await deleteSome(rest, call, definition, some, options)

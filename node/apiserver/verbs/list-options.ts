@@ -6,8 +6,11 @@ import { matchesFields, matchesLabels, parseFieldSelector, parseLabelSelector, u
 import { isObject, metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { FieldError, ResourceDefinition } from '../../resources/types.ts'
+import type { StoredValue } from '../../store/types.ts'
 import { truthy } from '../request-info.ts'
 import { badRequest, failure, internal, invalid } from '../status.ts'
+import type { Storage } from '../storage.ts'
+import { hasText } from '../stored-texts.ts'
 
 export interface Selection {
   readonly labels: LabelSelector
@@ -148,6 +151,23 @@ export function expiredContinue(after: string): Error {
 /** True when nothing needs to be looked at to decide: everything is selected. */
 export function selectsAll(selection: Selection): boolean {
   return selection.labels.length === 0 && selection.fields.length === 0
+}
+
+/** Fields that lie in stored bytes as selectors see them, with their own names. */
+const plainFields = new Map([['metadata.name', 'name'], ['spec.nodeName', 'nodeName']])
+
+/** Makes a test whether a stored object is selected. Most of those that are not are told by their bytes, and are never decoded. */
+export function storedSelector(selection: Selection, definition: ResourceDefinition, storage: Storage): (stored: Pick<StoredValue, 'value' | 'revision'>) => boolean {
+  if (selectsAll(selection)) return () => true
+  // Defaults and conversions may show what is not stored.
+  const needed = definition.storedAs !== undefined ? [] : [
+    ...selection.labels.flatMap(({ key, operator, values }) => (operator === 'In' && values.length === 1 ? values.map((value) => hasText(key, value)) : [])),
+    ...selection.fields.flatMap(({ label, equals, value }) => {
+      const name = plainFields.get(label)
+      return name !== undefined && equals && value !== '' ? [hasText(name, value)] : []
+    }),
+  ]
+  return (stored) => needed.every((has) => has(stored.value)) && selects(selection, definition, storage.decode(definition, stored))
 }
 
 /** Whether the object is selected. */

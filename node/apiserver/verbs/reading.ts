@@ -5,8 +5,8 @@ import type { RangeResult, StoredValue } from '../../store/types.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import { expired as storeExpired } from '../../store/errors.ts'
 import type { Answer, Call, Staleness } from '../call.ts'
-import { expiredContinue, formatContinue, parseContinue, readListOptions, readVersion, selects, selectsAll } from './list-options.ts'
-import type { ListOptions, Selection } from './list-options.ts'
+import { expiredContinue, formatContinue, parseContinue, readListOptions, readVersion, selectsAll, storedSelector } from './list-options.ts'
+import type { ListOptions } from './list-options.ts'
 import type { Storage } from '../storage.ts'
 import { badRequest, expired, internal, NotInOldCopy, notFound } from '../status.ts'
 
@@ -37,7 +37,7 @@ export async function listObjects(storage: Storage, call: Call, definition: Reso
     const range = read(after, limit === 0 ? undefined : limit)
     return listAnswer(definition, prefix, range.items, range.revision, range.remaining > 0, range.remaining, view.stale)
   }
-  const { items, more, revision } = filtered(storage, definition, options.selection, read, after, limit)
+  const { items, more, revision } = filtered(storedSelector(options.selection, definition, storage), read, after, limit)
   return listAnswer(definition, prefix, items, revision, more, undefined, view.stale)
 }
 
@@ -83,7 +83,7 @@ function readRange(storage: Storage, prefix: string, view: View, options: { read
 }
 
 function filtered(
-  storage: Storage, definition: ResourceDefinition, selection: Selection,
+  isSelected: (stored: StoredValue) => boolean,
   read: (from: string | undefined, limit: number | undefined) => RangeResult, start: string | undefined, limit: number,
 ): { items: StoredValue[]; more: boolean; revision: number } {
   const items: StoredValue[] = []
@@ -92,7 +92,7 @@ function filtered(
     const range = read(from, limit === 0 ? undefined : pageObjects)
     for (const [at, stored] of range.items.entries()) {
       from = stored.key
-      if (!selects(selection, definition, storage.decode(definition, stored))) continue
+      if (!isSelected(stored)) continue
       items.push(stored)
       const isLast = at === range.items.length - 1 && range.remaining === 0
       if (items.length === limit) return { items, more: !isLast, revision: range.revision }

@@ -14,7 +14,7 @@ import type { Answer, Call, WatchFrame } from '../call.ts'
 import { definitionKey } from '../kinds.ts'
 import { ready } from './conversions.ts'
 import { bookmarkIntervalMs, lastBookmarkMs, watchLifeMs } from '../limits.ts'
-import { readListOptions, selects, selectsAll } from './list-options.ts'
+import { readListOptions, selectsAll, storedSelector } from './list-options.ts'
 import type { ListOptions } from './list-options.ts'
 import type { Rest } from '../rest.ts'
 import { badRequest, expired, internalError } from '../status.ts'
@@ -44,14 +44,17 @@ class Watcher {
   readonly #definition: ResourceDefinition
   readonly #options: ListOptions
   readonly #prefix: string
-  readonly #selectsAll: boolean
+  readonly #matches: (stored: StoredValue) => boolean
+  /** Selectors are held against objects as they are shown, which a webhook may have to say. */
+  readonly #converts: boolean
 
   constructor(deps: Rest, definition: ResourceDefinition, options: ListOptions, prefix: string) {
     this.#deps = deps
     this.#definition = definition
     this.#options = options
     this.#prefix = prefix
-    this.#selectsAll = selectsAll(options.selection)
+    this.#matches = storedSelector(options.selection, definition, deps.storage)
+    this.#converts = !selectsAll(options.selection) && definition.storedAs?.conversion !== undefined
   }
 
   async *frames(signal: AbortSignal): AsyncGenerator<WatchFrame> {
@@ -99,21 +102,12 @@ class Watcher {
     // The range is read before anything is awaited, so it shows `revision`; what changes while a slow client takes it in
     // comes from history, when the watch is opened at that revision.
     const { items } = storage.store.range(this.#prefix)
-    await this.#ready(items)
+    if (this.#converts) await ready(this.#deps, this.#definition, items)
     for (const stored of items) {
       if (!this.#matches(stored)) continue
       yield { kind: 'object', type: 'ADDED', bytes: stored.value, revision: stored.revision }
     }
     if (this.#options.sendInitialEvents === true && this.#options.bookmarks) yield { kind: 'bookmark', revision, initialEnd: true }
-  }
-
-  /** Selectors are held against objects as they are shown. */
-  async #ready(values: readonly StoredValue[]): Promise<void> {
-    if (!this.#selectsAll && this.#definition.storedAs?.conversion !== undefined) await ready(this.#deps, this.#definition, values)
-  }
-
-  #matches(stored: { readonly value: Uint8Array; readonly revision: number }): boolean {
-    return this.#selectsAll || selects(this.#options.selection, this.#definition, this.#deps.storage.decode(this.#definition, stored))
   }
 
   async *#follow(watch: StateWatch, from: number, signal: AbortSignal): AsyncGenerator<WatchFrame> {
@@ -133,7 +127,7 @@ class Watcher {
         }
         pending = undefined
         for (const event of wake.batch.events) {
-          await this.#ready([...event.previous === undefined ? [] : [event.previous], ...event.kind === 'put' ? [event.value] : []])
+          if (this.#converts) await ready(this.#deps, this.#definition, [...event.previous === undefined ? [] : [event.previous], ...event.kind === 'put' ? [event.value] : []])
           const frame = this.#frame(event)
           if (frame !== undefined) yield frame
         }

@@ -1,5 +1,7 @@
 // Names of images as the registry's reference grammar completes them: `nginx` is `docker.io/library/nginx:latest`. Pure.
 // Source: the grammar of the distribution project's references, which runtimes and kubelets share.
+import { objectsIn, stringIn } from '../../objects/access.ts'
+import type { JsonOf } from '../../objects/typed-json.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { RuntimeImage } from '../runtime/types.ts'
 
@@ -19,8 +21,8 @@ export function completeImageName(name: string): string {
 }
 
 /** Whether a container of the Pod runs this image, whose name is complete. */
-export const namesImage = ({ spec }: Pod, image: string): boolean =>
-  [...(spec?.initContainers ?? []), ...(spec?.containers ?? []), ...(spec?.ephemeralContainers ?? [])].some((container) => completeImageName(container.image ?? '') === image)
+export const namesImage = (pod: JsonOf<Pod>, image: string): boolean =>
+  (['initContainers', 'containers', 'ephemeralContainers'] as const).flatMap((list) => objectsIn(pod, 'spec', list)).some((container) => completeImageName(stringIn(container, 'image')) === image)
 
 /** Without the tag that a name may end with. */
 export const withoutTag = (name: string): string => name.replace(/:[^/:]*$/, '')

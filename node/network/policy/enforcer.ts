@@ -40,7 +40,8 @@ export class PolicyEnforcer {
   readonly #self: string
   readonly #podCidrs: () => readonly string[]
   readonly #policies: Informer<NetworkPolicy>
-  readonly #pods: Informer<Pod>
+  /** Of all machines; followed from the first policy on. */
+  #pods: Informer<Pod> | undefined
   readonly #namespaces: Informer<Namespace>
   readonly #loading: CoalescedRun
   readonly #refusals: Refusals
@@ -54,6 +55,7 @@ export class PolicyEnforcer {
   /** Bridged packets are shown to the router's rules. */
   #shown = false
   #begun = false
+  readonly #stopping = new AbortController()
 
   /** `podCidrs`: those of this machine, one a family; empty until the Pod network is set up. */
   constructor(deps: EnforcerDeps, self: string, podCidrs: () => readonly string[]) {
@@ -61,7 +63,6 @@ export class PolicyEnforcer {
     this.#self = self
     this.#podCidrs = podCidrs
     this.#policies = deps.informers.of(networkPolicies)
-    this.#pods = deps.informers.of(pods)
     this.#namespaces = deps.informers.of(namespaces)
     this.#refusals = new Refusals(deps.clock)
     const failed = (error: unknown): void => deps.logger.error('the rules of network policies could not be loaded', { error })
@@ -79,17 +80,14 @@ export class PolicyEnforcer {
     this.#begun = true
     const changed = (): void => this.#loading.changed()
     const checking = every(this.#deps.clock, rulesCheckEveryMs, () => void this.#check())
-    this.#endings.push(() => checking.cancel(), this.#policies.onChange(changed), this.#namespaces.onChange(changed), this.#pods.onChange(({ kind, object }) => {
-      const { uid = '' } = object.metadata
-      if (kind === 'deleted' || this.#early.get(uid)?.includes(object.status?.podIP ?? '') === true) this.#early.delete(uid)
-      if (this.#policies.cache.size > 0) changed()
-    }))
+    this.#endings.push(() => checking.cancel(), this.#policies.onChange(changed), this.#namespaces.onChange(changed))
     changed()
     await this.#loading.whenIdle()
   }
 
   /** Stops following changes; the rules stay. */
   async stop(): Promise<void> {
+    this.#stopping.abort()
     for (const end of this.#endings.splice(0)) end()
     await this.#loading.stop()
     this.#retry?.cancel()
@@ -99,6 +97,7 @@ export class PolicyEnforcer {
   async admit(uid: string, addresses: readonly string[]): Promise<string | undefined> {
     await this.#deps.informers.whenSynced()
     if (this.#policies.cache.size === 0 || addresses.length === 0) return undefined
+    await this.#followPods()
     this.#early.set(uid, addresses)
     const isIsolated = this.#isolations().some((one) => one.addresses.some((address) => addresses.includes(address)))
     if (!this.#begun) return isIsolated ? 'the Pod network of this machine is not set up yet' : undefined
@@ -112,10 +111,29 @@ export class PolicyEnforcer {
     }
   }
 
+  /** Resolves when all Pods are known. Without a policy nobody on this machine needs those of others, and to follow them is dear. */
+  async #followPods(): Promise<void> {
+    if (this.#pods === undefined) {
+      this.#pods = this.#deps.informers.of(pods)
+      this.#endings.push(this.#pods.onChange(({ kind, object }) => {
+        const { uid = '' } = object.metadata
+        if (kind === 'deleted' || this.#early.get(uid)?.includes(object.status?.podIP ?? '') === true) this.#early.delete(uid)
+        if (this.#begun && this.#policies.cache.size > 0) this.#loading.changed()
+      }))
+    }
+    if (this.#pods.hasSynced()) return
+    await this.#pods.whenSynced(this.#stopping.signal)
+    this.#stopping.signal.throwIfAborted()
+  }
+
+  #allPods(): readonly Pod[] {
+    return this.#pods?.cache.list() ?? []
+  }
+
   /** Why a policy that selects this Pod is not in force. */
   #refusedFor(uid: string): string | undefined {
     const refused = this.#policies.cache.list().filter((policy) => this.#refusals.reason(policy) !== undefined)
-    const pod = refused.length === 0 ? undefined : this.#pods.cache.list().find(({ metadata }) => metadata.uid === uid)
+    const pod = refused.length === 0 ? undefined : this.#allPods().find(({ metadata }) => metadata.uid === uid)
     const policy = pod === undefined ? undefined : refused.find((one) => isSelected(one, pod))
     return policy === undefined ? undefined : refusal(policy, this.#refusals.reason(policy) ?? '')
   }
@@ -123,7 +141,7 @@ export class PolicyEnforcer {
   /** What the policies isolate if only `allowing` of them allow something; without a list, all do. */
   #isolations(allowing?: ReadonlySet<NetworkPolicy>): readonly Isolation[] {
     const policies = this.#policies.cache.list().map((policy) => (allowing?.has(policy) === false ? withoutAllowances(policy) : policy))
-    return isolations({ policies, pods: this.#pods.cache.list(), namespace: (name) => this.#namespaces.cache.get(name), self: this.#self, early: this.#early })
+    return isolations({ policies, pods: this.#allPods(), namespace: (name) => this.#namespaces.cache.get(name), self: this.#self, early: this.#early })
   }
 
   #rulesOf(isolated: readonly Isolation[], bridgeMac: string): string {
@@ -132,6 +150,8 @@ export class PolicyEnforcer {
 
   async #load(): Promise<void> {
     const { clock, logger } = this.#deps
+    // Rules from a part of the Pods would take away what is still in force.
+    if (this.#policies.cache.size > 0) await this.#followPods()
     const startMs = clock.bootMs()
     const policies = this.#policies.cache.list()
     const allowing = this.#refusals.due(policies)
@@ -174,7 +194,7 @@ export class PolicyEnforcer {
     const { events, logger } = this.#deps
     logger.error('the kernel refuses the rules of a network policy', { namespace: policy.metadata.namespace, name: policy.metadata.name, reason })
     events.event(referenceTo(networkPolicies, policy), 'Warning', refusedEvent, `On ${this.#self}, ${refusal(policy, reason)}`)
-    for (const pod of this.#pods.cache.list()) {
+    for (const pod of this.#allPods()) {
       if (pod.spec?.nodeName === this.#self && isSelected(policy, pod)) events.event(referenceTo(pods, pod), 'Warning', refusedEvent, `Isolated: ${refusal(policy, reason)}`)
     }
   }

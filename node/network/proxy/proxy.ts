@@ -51,6 +51,7 @@ export class Proxy {
   readonly #slices: Informer<EndpointSlice>
   readonly #slicesOf: (key: string) => readonly EndpointSlice[]
   readonly #nodes: Informer<Node>
+  /** Those of this machine. */
   readonly #pods: Informer<Pod>
   readonly #loading: CoalescedRun
   /** Of the time since a change, and of that for the rules alone. */
@@ -77,7 +78,7 @@ export class Proxy {
     this.#services = deps.informers.of(services)
     this.#slices = deps.informers.of(endpointSlices)
     this.#nodes = deps.informers.of(nodes)
-    this.#pods = deps.informers.of(pods)
+    this.#pods = deps.informers.of(pods, `spec.nodeName=${self}`)
     this.#slicesOf = slicesByService(deps.informers)
     this.#seconds = [deps.metrics.histogram(syncSeconds), deps.metrics.histogram(programmingSeconds)]
     this.#loadSeconds = deps.metrics.histogram(loadSeconds)
@@ -109,7 +110,7 @@ export class Proxy {
         if (change.kind !== 'updated' || !sameJson(placeOf(change.previous), placeOf(change.object))) dirty()
       }),
       this.#pods.onChange((change) => {
-        if (change.object.spec?.nodeName === this.#self && hostPortsOf(change.object).length + (change.previous === undefined ? 0 : hostPortsOf(change.previous).length) > 0) dirty()
+        if (hostPortsOf(change.object).length + (change.previous === undefined ? 0 : hostPortsOf(change.previous).length) > 0) dirty()
       }),
       this.#deps.membership.onChange(dirty),
     )
@@ -181,7 +182,7 @@ export class Proxy {
 
   /** Of this machine's Pods; an endpoint of a Service is noted in its Pod first. */
   #ownAddresses(): readonly string[] {
-    return this.#pods.cache.list().filter((pod) => pod.spec?.nodeName === this.#self && pod.spec.hostNetwork !== true)
+    return this.#pods.cache.list().filter((pod) => pod.spec?.hostNetwork !== true)
       .flatMap((pod) => (pod.status?.podIPs ?? []).flatMap(({ ip }) => plainAddress(ip) ?? []))
   }
 
@@ -204,7 +205,7 @@ export class Proxy {
       self: this.#self,
       zone: zoneOf(this.#nodes.cache.get(this.#self)),
       nodeByAddress,
-      hostPorts: this.#pods.cache.list().filter((pod) => pod.spec?.nodeName === this.#self).flatMap((pod) => hostPortsOf(pod)),
+      hostPorts: this.#pods.cache.list().flatMap((pod) => hostPortsOf(pod)),
     }, touched)
   }
 }

@@ -41,6 +41,13 @@ describe('apiserver / pods by node', () => {
     deepEqual([on('ant'), on('bee')], [[], ['early', 'late']])
   })
 
+  it('a label or an annotation puts no Pod on a node', async () => {
+    const { agreed, on } = setUp()
+    const value = Buffer.from(JSON.stringify({ metadata: { name: 'sly', labels: { nodeName: 'bee' }, annotations: { note: '"nodeName":"cat"' } }, spec: { nodeName: 'ant' } }))
+    await agreed.commit({ conditions: [], writes: [{ kind: 'put', key: '/registry/core/pods/a/sly', value, terminating: false }] })
+    deepEqual([on('ant'), on('bee'), on('cat')], [['sly'], [], []])
+  })
+
   it('begins anew when it could not keep up, and when the state was replaced', async () => {
     const { write, on, agreed } = setUp()
     await write({ first: 'ant' })

@@ -21,7 +21,7 @@ const recorder = { event: ({ kind, name }, type, reason, message) => events.push
 const retries = []
 const clock = { bootMs: () => nowMs, after: (delayMs, run) => { const timer = { delayMs, run, cancel: () => { timer.run = () => {} } }; retries.push(timer); return timer } }
 let nowMs = 0
-const informersOf = (objects) => ({ whenSynced: async () => {}, of: (type) => ({ whenSynced: async () => {}, onChange: () => () => {}, cache: { list: () => objects.get(type) ?? [], get size() { return objects.get(type)?.length ?? 0 }, get: () => undefined } }) })
+const informersOf = (objects) => ({ whenSynced: async () => {}, of: (type) => ({ whenSynced: async () => {}, hasSynced: () => true, onChange: () => () => {}, cache: { list: () => objects.get(type) ?? [], get size() { return objects.get(type)?.length ?? 0 }, get: () => undefined } }) })
 const enforcerOf = (objects) => new PolicyEnforcer({ informers: informersOf(objects), clock, logger: silentLogger, events: recorder }, 'm1', () => ['10.244.1.0/24'])
 const ruleset = () => execFileSync('nft', ['list', 'ruleset'], { encoding: 'utf8' })
 `
@@ -70,6 +70,25 @@ process.stdout.write(JSON.stringify({ answers, events: events.filter((event, at)
 
 const shell = 'ip link add shoal0 type bridge; exec "$0" --input-type=module -e "$1" "$2"'
 
+const lazy = `${beginning}
+const objects = new Map([[networkPolicies, []], [pods, []]])
+const listed = Promise.withResolvers()
+let isFollowed = false
+const plain = informersOf(objects)
+const of = (type) => (type === pods ? (isFollowed = true, { ...plain.of(type), hasSynced: () => objects.get(pods).length > 0, whenSynced: () => listed.promise }) : plain.of(type))
+const enforcer = new PolicyEnforcer({ informers: { ...plain, of }, clock, logger: silentLogger, events: recorder }, 'm1', () => ['10.244.1.0/24'])
+await enforcer.start()
+const answers = [(await enforcer.admit('free', ['10.244.1.10'])) ?? 'protected', isFollowed]
+objects.set(networkPolicies, [{ metadata: { name: 'closed', namespace: 'shop' }, spec: { podSelector: {}, policyTypes: ['Ingress'] } }])
+const admitted = enforcer.admit('till', ['10.244.1.9'])
+answers.push(await Promise.race([admitted.then(() => 'admitted'), new Promise((resolve) => setTimeout(resolve, 200, 'waits'))]))
+objects.set(pods, [pod('till', [])])
+listed.resolve()
+answers.push((await admitted) ?? 'protected', ruleset().includes('10.244.1.9 : jump'))
+await enforcer.stop()
+console.log(JSON.stringify(answers))
+`
+
 describe('network / policy / enforcer', () => {
   /** What a program answers that finds this in place of nft. */
   const run = (script: string, nft: string): unknown => {
@@ -91,6 +110,10 @@ describe('network / policy / enforcer', () => {
       'protected', true,
       'stopped before the change was in force',
     ])
+  })
+
+  it('follows all Pods from the first policy on, and admits none until it knows them', () => {
+    deepEqual(run(lazy, 'PATH=${PATH#*:}; exec nft "$@"'), ['protected', false, 'waits', 'protected', true])
   })
 
   it('one refused policy isolates its Pods, and holds back no other; it is tried again', () => {
