@@ -35,20 +35,27 @@ class Meeting {
     const nowMs = this.#clock.bootMs()
     // By a function of its own: the same may wait more than once.
     const call = (): void => run()
-    this.#waiting.set(call, Math.max(Math.round((nowMs + delayMs) / meetEveryMs) * meetEveryMs, nowMs))
-    this.#arm(nowMs)
+    const dueMs = Math.max(Math.round((nowMs + delayMs) / meetEveryMs) * meetEveryMs, nowMs)
+    this.#waiting.set(call, dueMs)
+    this.#arm(dueMs, nowMs)
     return { cancel: () => {
       this.#waiting.delete(call)
       if (this.#waiting.size === 0) this.#disarm()
     } }
   }
 
-  #arm(nowMs: number): void {
-    const dueMs = Math.min(...this.#waiting.values())
+  #arm(dueMs: number, nowMs: number): void {
     if (this.#isRinging || dueMs >= this.#ringsMs) return
     this.#disarm()
     this.#ringsMs = dueMs
     this.#timer = this.#clock.after(Math.max(0, dueMs - nowMs), () => this.#ring())
+  }
+
+  /** Each watch waits here for its bookmark, so there may be thousands: nothing is made for each. */
+  #firstDueMs(): number {
+    let firstMs = Number.POSITIVE_INFINITY
+    this.#waiting.forEach((atMs) => (firstMs = Math.min(firstMs, atMs)))
+    return firstMs
   }
 
   #disarm(): void {
@@ -60,15 +67,16 @@ class Meeting {
   #ring(): void {
     // A timer that was set at the end of a long turn rings early: Node counts from the turn's beginning.
     const untilMs = Math.max(this.#ringsMs, this.#clock.bootMs())
-    const due = [...this.#waiting].filter(([, atMs]) => atMs <= untilMs)
+    const due: (() => void)[] = []
+    this.#waiting.forEach((atMs, call) => atMs <= untilMs && due.push(call))
     this.#disarm()
     this.#isRinging = true
     try {
       // One may call off another.
-      for (const [call] of due) if (this.#waiting.delete(call)) call()
+      for (const call of due) if (this.#waiting.delete(call)) call()
     } finally {
       this.#isRinging = false
-      if (this.#waiting.size > 0) this.#arm(this.#clock.bootMs())
+      if (this.#waiting.size > 0) this.#arm(this.#firstDueMs(), this.#clock.bootMs())
     }
   }
 }

@@ -124,8 +124,9 @@ export class Renewal {
     try {
       const authority = await authorities?.()
       if (authority !== undefined && authority !== identity().authority) renewed({ authority })
-      if (!areCollected && renewalReason(store, identity(), clock.wallMs()) === 'guests') return this.#collect()
-      const certificates = await renewCertificates(sign, store, identity(), clock.wallMs())
+      const reason = renewalReason(store, identity(), clock.wallMs())
+      if (!areCollected && reason === 'guests') return this.#collect()
+      const certificates = reason === undefined ? undefined : await renewCertificates(sign, store, identity(), clock.wallMs())
       this.#isDone = true
       if (certificates === undefined) return
       renewed(certificates)
