@@ -188,7 +188,7 @@ export class Host {
 
   /** Open connections with a peer, the newest first. */
   #connections(peer: PeerId): Connection[] {
-    const open = this.#node.getConnections(peerIdFromString(peer)).filter((connection) => connection.status === 'open')
+    const open = this.#node.getConnections().filter(({ status, remotePeer }) => status === 'open' && remotePeer.toString() === peer)
     return open.sort((a, b) => b.timeline.open - a.timeline.open)
   }
 }

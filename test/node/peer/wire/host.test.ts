@@ -77,6 +77,11 @@ describe('peer / host', function () {
     ok(performance.now() - startMs < handshakeMs / 2)
   })
 
+  it('has no connection with an id that is none', async () => {
+    const [ant] = await two()
+    equal(ant.host.connected('no id'), false)
+  })
+
   it('drops old connections and keeps new ones', async () => {
     const [ant, bee] = await two()
     await ant.host.open(bee.id, bee.host.addresses(), greeting)
