@@ -24,7 +24,7 @@ export const largeHeapBytes = 100 * 1024 * 1024
 
 /**
  * V8 optimises a function after so many calls, where it would after 500. Work reaches either at once. But an idle daemon reaches 500 with
- * a thousand functions within minutes, which took a fifth of its processor time and 6 MiB, and saved less.
+ * much of its code within minutes, and to compile that took a fifth of its processor time.
  */
 const optimisedAfterCalls = 5_000
 
