@@ -459,7 +459,7 @@ spec:
   it('a collector finds the logs and the folders of Pods where those of every kubelet are', async () => {
     await cluster.apply(collector)
     await kubectl('wait', '--for=condition=Ready', 'pod/collector', '--timeout=30s')
-    match(await eventually('the log', async () => (await cluster.kubectl.run(['exec', 'collector', '--', 'sh', '-c', 'cat /var/log/containers/collector_default_main-*.log'])).stdout), / stdout F collecting\n/)
+    match(await eventually('the log', async () => (await cluster.kubectl.run(['exec', 'collector', '--', 'sh', '-c', 'cat /var/log/containers/collector_default_main-*.log'])).stdout || undefined), / stdout F collecting\n/)
     const uid = (await cluster.get<Pod>('pod', 'collector')).metadata.uid ?? ''
     deepEqual([await inside('collector', 'ls /var/lib/kubelet/plugins_registry'), (await inside('collector', 'ls /var/lib/kubelet/pods')).includes(uid)], ['', true])
   })
