@@ -4,7 +4,7 @@
 import { type EventLoopUtilization, performance } from 'node:perf_hooks'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { type Clock, every, type Timer } from '../base/clock.ts'
-import { collectGarbage, hasSettled, largeHeapBytes } from './settling.ts'
+import { collectGarbage, largeHeapBytes } from './settling.ts'
 
 const largePercent = 30
 const busyPercent = 60
@@ -41,7 +41,6 @@ export function adaptHeapGrowth(clock: Clock): Timer {
     const { utilization } = performance.eventLoopUtilization(now, before)
     before = now
     setFlagsFromString(`--heap-growing-percent=${heapGrowth(getHeapStatistics().used_heap_size, utilization)}`)
-    // The start is a burst too, whose end has its own collection.
-    if (hasSettled() && bursts.isOver(utilization)) collectGarbage()
+    if (bursts.isOver(utilization)) collectGarbage()
   })
 }

@@ -3,7 +3,6 @@
 import { performance } from 'node:perf_hooks'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { isMainThread } from 'node:worker_threads'
 import { keepCompiledCode } from './linked/kept-code.ts'
 
 /** By then it has run what a start runs. Later: a daemon that is killed so soon comes back more slowly. */
@@ -22,24 +21,9 @@ const lookMs = 5_000
 /** From here on a heap has many objects that stay. */
 export const largeHeapBytes = 100 * 1024 * 1024
 
-/**
- * V8 optimises a function after so many calls, where it would after 500. Work reaches either at once. But an idle daemon reaches 500 with
- * much of its code within minutes, and to compile that took a fifth of its processor time.
- */
-const optimisedAfterCalls = 5_000
-
-let isSettled = false
-
-/** Whether this thread has given back what its start has used. */
-export const hasSettled = (): boolean => isSettled
-
 /** Call once, when the thread has what it runs. */
 export function settle(): void {
-  setTimeout(() => {
-    keepCompiledCode()
-    // For all threads, and the main thread is the last: code that is kept from now on would be refused by a V8 with the usual flags.
-    if (isMainThread) setFlagsFromString(`--invocation-count-for-maglev=${optimisedAfterCalls}`)
-  }, keepAfterMs).unref()
+  setTimeout(keepCompiledCode, keepAfterMs).unref()
   lookAfter(settledAfterMs - lookMs)
 }
 
@@ -47,8 +31,7 @@ function lookAfter(waitMs: number): void {
   setTimeout(() => {
     const before = performance.eventLoopUtilization()
     setTimeout(() => {
-      isSettled = performance.eventLoopUtilization(before).utilization <= restfulShare
-      if (isSettled) collectGarbage()
+      if (performance.eventLoopUtilization(before).utilization <= restfulShare) collectGarbage()
       else lookAfter(0)
     }, lookMs).unref()
   }, waitMs).unref()

@@ -31,10 +31,6 @@ describe('platform / heap growth', () => {
     equal(execFileSync(process.execPath, ['--input-type=module', '--disable-warning=ExperimentalWarning', '-e', script], { encoding: 'utf8' }), 'true true\n')
   })
 
-  it('V8 still has the number of calls after which it optimises', () => {
-    match(execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' }), /--invocation-count-for-maglev .*\n +type: int /)
-  })
-
   it('sets a rule that V8 has, whose default is its own', () => {
     match(execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' }), /--heap-growing-percent .*\n +type: int +default: (--heap-growing-percent=)?0\n/)
   })
