@@ -2,7 +2,7 @@
 # Whole machines for tests: Debian with a kernel, systemd and firewall of its own, made from packages and run by qemu, also where there
 # is no /dev/kvm (then seven times slower). They reach each other and nothing else. Run as root.
 #   machines.sh image               makes the disk that all machines begin with, unless it is there
-#   machines.sh bundle ARCHIVE      makes the second disk of all machines, /dev/nvme1n1, of what `shoal bundle` has written
+#   machines.sh bundle ARCHIVE      makes the second disk of all machines, /dev/vda, of what `shoal bundle` has written
 #   machines.sh start M…            starts machines (m1 to m9), each with the disk that it had, and waits until they answer
 #   machines.sh on M COMMAND…       runs a command on one, as root
 #   machines.sh beside COMMAND…     runs a command on this machine, in the network of the others
@@ -92,7 +92,8 @@ start() {
     ip -n "$space" tuntap add "$m" mode tap 2> /dev/null || true
     ip -n "$space" link set "$m" master bridge up
     local second=()
-    [ ! -e bundle ] || second=(-drive "file=bundle,format=raw,if=none,id=bundle,readonly=on" -device nvme,drive=bundle,serial=bundle)
+    # Not NVMe as well: two controllers race for their numbers, and the kernel would take this disk for its root now and then.
+    [ ! -e bundle ] || second=(-drive "file=bundle,format=raw,if=virtio,readonly=on")
     # The cloud kernel has NVMe built in, so it needs no initrd.
     ip netns exec "$space" qemu-system-x86_64 -daemonize -pidfile "$m.pid" -display none -serial "file:$m.console" \
       -machine q35 -accel "$accelerator" -cpu "$processor" -smp "${CORES:-2}" -m "${MEMORY:-2048}" \
@@ -100,7 +101,12 @@ start() {
       -drive "file=$m.disk,format=raw,if=none,id=disk,cache=unsafe" -device nvme,drive=disk,serial=disk "${second[@]}" \
       -netdev "tap,id=net,ifname=$m,script=no,downscript=no" -device "virtio-net-pci,netdev=net,mac=52:54:00:00:00:0${m#m}" -device virtio-rng-pci
   done
-  for m in "$@"; do until on "$m" true; do sleep 1; done; done
+  for m in "$@"; do
+    until on "$m" true; do
+      if grep -a 'Kernel panic' "$m.console" >&2; then exit 1; fi
+      sleep 1
+    done
+  done
 }
 
 kill_machine() {

@@ -40,7 +40,7 @@ export class WholeMachines {
   /** Installs Shoal and makes a cluster of the machine. */
   install(name: string): void {
     // The command waits two minutes for the daemon; a machine without KVM beside busy programs needs longer, and the cluster begins all the same.
-    this.run(name, 'mount -o ro /dev/nvme1n1 /mnt && /mnt/shoal/shoal install && { shoal init || until shoal status; do sleep 5; done; }')
+    this.run(name, 'mount -o ro /dev/vda /mnt && /mnt/shoal/shoal install && { shoal init || until shoal status; do sleep 5; done; }')
   }
 
   /** kubectl on this machine against the API of that one: it need not be slow. Throws when the command fails. */
