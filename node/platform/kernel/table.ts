@@ -6,7 +6,7 @@ import { ifMissing } from '../failures.ts'
 /** Longer tables are not read: the thread would stand still for them. */
 const longestBytes = 256 * 1024
 
-/** One for all readings: V8 counts a new one as memory in use, and looks through the whole heap of an idle daemon for that. */
+/** One for all readings: an idle daemon reads three tables every few seconds. */
 const bytes = Buffer.allocUnsafe(longestBytes)
 
 /** The whole table; undefined when there is none, or one that is too long. */
