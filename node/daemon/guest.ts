@@ -40,6 +40,7 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
   access.follow(informers.of(nodes), informers.of(services))
   await run(new ApiPassage({ hosts, membership: peer.members, logger: logger.child('daemon') }, { port: apiPort }))
   await run({ start: () => Promise.resolve(informers.start()), stop: () => informers.stop() })
+  // A guest does not see which images the Pods of other machines run, so none of them gives a right to an image here.
   const { network, kubelet } = await runMachine(deps, options, address, { informers, access, podsOn: () => [], node: api, volumes: api, events: client })
   peer.follow({ renewed: (identity) => kubelet.renewCertificates(kubeletCertificates(identity)), removed: () => void kubelet.dismiss() })
   logger.child('daemon').info('this machine runs Pods as a guest', { name, address })
