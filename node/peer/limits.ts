@@ -84,6 +84,9 @@ export const addressDialTimeoutMs = 2_000
 /** From then on, until both sides know each other. Shorter: peers that are short of processor time begin again and again; longer: strangers hold their places. */
 export const handshakeMs = 10_000
 
+/** The kernel tries a connection that was silent for so long. Below the time after which routers with NAT forget one. */
+export const keepAliveMs = 60_000
+
 /** A connection with a dead peer is ended once it is older than `handshakeMs`; so often it is looked at until then. */
 export const deadLookMs = 1_000
 

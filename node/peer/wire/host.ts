@@ -19,8 +19,8 @@ import { listenFailed } from '../errors.ts'
 import { gateRegistrar, whenAdmitted } from './gate.ts'
 import { GossipStreams } from './gossip-streams.ts'
 import {
-  addressDialTimeoutMs, dialTimeoutMs, frameMaxBytes, gossipBeatMs, gossipBeatsKept, gossipRestMs, handshakeMs, inboundPerSecond, maxConnections, maxPendingInbound, maxStrangers, maxStreamsPerProtocol,
-  requestTimeoutMs,
+  addressDialTimeoutMs, dialTimeoutMs, frameMaxBytes, gossipBeatMs, gossipBeatsKept, gossipRestMs, handshakeMs, inboundPerSecond, keepAliveMs, maxConnections, maxPendingInbound, maxStrangers,
+  maxStreamsPerProtocol, requestTimeoutMs,
 } from '../limits.ts'
 import { heardOnly } from './heard-only.ts'
 import { lazyWindow } from './lazy-window.ts'
@@ -55,7 +55,9 @@ export interface HostEvents {
   readonly disconnected: (peer: PeerId) => void
 }
 
-const socketOptions = { noDelay: true, keepAlive: true } as const
+const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs } as const
+/** libp2p would end a connection after two silent minutes. Among many peers most are silent for longer, and would be made again and again. */
+const tcpOptions = { dialOpts: socketOptions, listenOpts: socketOptions, inboundSocketInactivityTimeout: 0, outboundSocketInactivityTimeout: 0 } as const
 
 export class Host {
   readonly #node: Node
@@ -74,7 +76,7 @@ export class Host {
     const node = await createLibp2p({
       privateKey: options.key,
       addresses: { listen: [...options.listen] },
-      transports: [(components) => connectLimit(oneWrite(tcp({ dialOpts: socketOptions, listenOpts: socketOptions })(components)), addressDialTimeoutMs)],
+      transports: [(components) => connectLimit(oneWrite(tcp(tcpOptions)(components)), addressDialTimeoutMs)],
       connectionEncrypters: [(components) => quietNoise(noise({ crypto: sealing })(components))],
       streamMuxers: [yamux({ maxInboundStreams: maxStreamsPerProtocol, maxOutboundStreams: maxStreamsPerProtocol, enableKeepAlive: false })],
       connectionManager: {
@@ -84,7 +86,8 @@ export class Host {
       // Membership is the failure detector; a second one with times of its own would only disagree with it. So yamux asks nobody, either.
       connectionMonitor: { enabled: false },
       services: {
-        identify: identify(),
+        // Earlier versions ask, and gossip only with peers that answer. We know what a member speaks, and spare both sides the signed records.
+        identify: identify({ runOnConnectionOpen: false }),
         ...(options.topic === undefined ? {} : { gossip: gossip(trust, gossipStreams, options.topic, options.copies) }),
       },
       start: false,
@@ -92,6 +95,7 @@ export class Host {
     boundStrangers(node, trust, options.crowded ?? (() => undefined))
     const { copies, run } = options
     node.addEventListener('connection:open', ({ detail }) => void copies?.admits(detail.remotePeer.toString(), detail))
+    node.addEventListener('connection:open', ({ detail }) => gossipStreams.open(detail.remotePeer, detail))
     node.addEventListener('connection:close', ({ detail }) => copies?.closed(detail.remotePeer.toString(), detail))
     if (run !== undefined) await node.handle(runProtocol, (stream, connection) => run.answer(connection.remotePeer.toString(), stream))
     try {
@@ -213,6 +217,8 @@ function gossip(trust: Trust, streams: GossipStreams, topic: string, copies: Cop
     emitSelf: false,
     fallbackToFloodsub: false,
     doPX: false,
+    // Tags only choose which connections libp2p closes if there are too many, and each costs a write to its store.
+    tagMeshPeers: false,
     // Versions before this one answer in one message, however long it gets.
     maxInboundDataLength: frameMaxBytes,
     // All of them are members. Points are taken from peers that share an address, and from those that are slow.

@@ -1,7 +1,8 @@
 // Connections of real hosts on loopback with peers that are late or silent.
-import { equal, ok, rejects } from 'node:assert/strict'
+import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { once } from 'node:events'
-import { connect, createServer, type Server, type Socket } from 'node:net'
+import { connect, createServer, type Server, Socket } from 'node:net'
+import { mock } from 'node:test'
 import { createPeerKey } from '../../../../node/identity/peer-key.ts'
 import { addressDialTimeoutMs, handshakeMs } from '../../../../node/peer/limits.ts'
 import { Host } from '../../../../node/peer/wire/host.ts'
@@ -62,6 +63,17 @@ describe('peer / host', function () {
     await bee.host.open(ant.id, ant.host.addresses(), greeting)
     equal((await opening).protocol, greeting)
     ok(performance.now() - startMs < handshakeMs)
+  })
+
+  it('ends no connection for being silent, at either end', async () => {
+    const asked = mock.method(Socket.prototype, 'setTimeout')
+    try {
+      const [ant, bee] = await two()
+      await ant.host.open(bee.id, bee.host.addresses(), greeting)
+      deepEqual(asked.mock.calls.map((call) => call.arguments[0]), [0, 0])
+    } finally {
+      asked.mock.restore()
+    }
   })
 
   it('gives up a handshake when it stops', async () => {
