@@ -37,6 +37,9 @@ const impatientMs = 500
 /** Wait before it is written again at once: what changes all the time must not keep all peers busy. */
 const hurriedMs = 200
 
+/** All machines renew their leases at the same moments by their wall clocks. So the writes travel together, and wake every peer once. */
+export const untilRenewalMs = (wallMs: number): number => leaseAgainMs + leaseRenewMs - ((wallMs + leaseAgainMs) % leaseRenewMs)
+
 export class NodeAgent {
   readonly #deps: AgentDeps
   readonly #options: KubeletOptions
@@ -201,7 +204,8 @@ export class NodeAgent {
       return false
     })
     void work.then((isRenewed) => {
-      if (!this.#stopped) this.#leaseTimer = this.#deps.clock.after(isRenewed ? leaseRenewMs : leaseAgainMs, () => this.#lease())
+      const { clock } = this.#deps
+      if (!this.#stopped) this.#leaseTimer = clock.after(isRenewed ? untilRenewalMs(clock.wallMs()) : leaseAgainMs, () => this.#lease())
     })
   }
 

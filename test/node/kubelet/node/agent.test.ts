@@ -1,5 +1,6 @@
 // The Node object and its lease, kept on the fake API in manual time.
 import { deepEqual, equal } from 'node:assert/strict'
+import { untilRenewalMs } from '../../../../node/kubelet/node/agent.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { KubeletBench } from '../../../support/kubelet-bench.ts'
 
@@ -55,6 +56,9 @@ describe('kubelet / node / agent', () => {
       return await lease() !== before
     })
     deepEqual(bench.api.writes.filter((each) => each.includes('nodes/n1')).length <= 2, true)
+  })
+  it('renews its lease at whole minutes, as all others do, and not twice if a timer rings early', () => {
+    deepEqual([60_050, 95_000, 119_999].map((wallMs) => wallMs + untilRenewalMs(wallMs)), [120_000, 120_000, 180_000])
   })
   it('lists the images for every third status, and reports a new one', async () => {
     await eventually('ready', async () => await ready() === 'True')
