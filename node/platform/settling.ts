@@ -3,6 +3,7 @@
 import { performance } from 'node:perf_hooks'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { threadsWait } from './kernel/run-queue.ts'
 import { keepCompiledCode } from './linked/kept-code.ts'
 
 /** By then it has run what a start runs. Later: a daemon that is killed so soon comes back more slowly. */
@@ -31,7 +32,8 @@ function lookAfter(waitMs: number): void {
   setTimeout(() => {
     const before = performance.eventLoopUtilization()
     setTimeout(() => {
-      if (performance.eventLoopUtilization(before).utilization <= restfulShare) collectGarbage()
+      // Peers of one machine come to rest together. If all collected at once, the leader would be silent for long enough to be replaced.
+      if (performance.eventLoopUtilization(before).utilization <= restfulShare && !threadsWait()) collectGarbage()
       else lookAfter(0)
     }, lookMs).unref()
   }, waitMs).unref()
