@@ -53,7 +53,7 @@ ahead() {
 
 supervise containerd containerd -c ${quoted(machine.containerdConfig)} &
 (
-  until ctr --address /run/containerd/containerd.sock version > /dev/null 2>&1; do sleep 0.05; done
+  until [ -S /run/containerd/containerd.sock ] && ctr --address /run/containerd/containerd.sock version > /dev/null 2>&1; do sleep 0.05; done
   for archive in /var/lib/images/*.tar; do
     [ -e "$archive" ] || continue
     mark="/var/lib/images/$(basename "$archive").$(stat -c %s-%Y "$archive").imported"

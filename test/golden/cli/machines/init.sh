@@ -35,7 +35,7 @@ ahead() {
 
 supervise containerd containerd -c '/h/m1/containerd.toml' &
 (
-  until ctr --address /run/containerd/containerd.sock version > /dev/null 2>&1; do sleep 0.05; done
+  until [ -S /run/containerd/containerd.sock ] && ctr --address /run/containerd/containerd.sock version > /dev/null 2>&1; do sleep 0.05; done
   for archive in /var/lib/images/*.tar; do
     [ -e "$archive" ] || continue
     mark="/var/lib/images/$(basename "$archive").$(stat -c %s-%Y "$archive").imported"
