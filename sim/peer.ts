@@ -15,6 +15,7 @@ import { StateMachine } from '../protocol/state/machine.ts'
 import { assignmentPrefix } from '../protocol/state/rows.ts'
 import { MachineClock } from './world/clock.ts'
 import type { Aboard, Ambush } from './aboard.ts'
+import { whenArrived } from './arrival.ts'
 import type { Disk, SavedState } from './world/disk.ts'
 import type { CrashPoint } from './faults/fault.ts'
 import { Holder } from './holder.ts'
@@ -126,7 +127,7 @@ export class SimPeer {
     const { log, state, fetchFrom } = this.disk.recovered()
     this.#replaceState(state)
     this.#around.watcher.restored(this.id, this.#machine.index, this.#machine.hashNumber)
-    this.#engine = this.#around.createEngine({ ...this.#around.engineOptions, self: this.id }, log, this.#random.fork())
+    this.#engine = this.#around.createEngine({ ...this.#around.engineOptions, self: this.id, arrives: true }, log, this.#random.fork())
     this.#requests = new Requests(this.#around.world, this.id, this.#engine)
     this.#holder = this.#newHolder(this.#engine, this.#requests)
     this.#life++
@@ -135,8 +136,10 @@ export class SimPeer {
     this.#ticks.tick()
     if (bootstrap) this.#engine.bootstrap()
     this.#engine.applied({ index: this.#machine.index, durableIndex: this.#machine.index, system: systemState(this.#machine) })
-    this.#engine.announce([`/ip4/10.0.0.${this.index + 1}/tcp/7447`])
     const life = this.#life
+    whenArrived(this.#around.world, () => systemState(this.#machine).peers.some(({ peer }) => peer === this.id), () => {
+      if (life === this.#life) this.#input((engine) => engine.announce([`/ip4/10.0.0.${this.index + 1}/tcp/7447`]))
+    })
     this.#aboard = this.#around.board?.(this)
     this.drive()
     if (life !== this.#life) return

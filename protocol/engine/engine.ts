@@ -66,7 +66,7 @@ class Engine implements PeerEngine {
     const { self, cluster } = options
     const raft = this.#raft
     const outbox = this.#outbox
-    this.#roster = new Roster(self, raft, createMembership({ self }, random.fork()))
+    this.#roster = new Roster(self, raft, createMembership({ self, arrives: options.arrives }, random.fork()))
     const roster = this.#roster
     this.#spreading = new Spreading({
       self,
@@ -105,7 +105,7 @@ class Engine implements PeerEngine {
   step(from: PeerId, message: Message): void {
     if (from === this.#self || (this.#roster.isGuest(from) && !isOfGuests(message))) return
     this.#roster.hear(from, this.#nowMs)
-    this.#pace.hears(from, message, this.#nowMs)
+    this.#pace.hears(message, this.#nowMs)
     switch (message.zone) {
       case 'consensus':
         return this.#stepConsensus(from, message.body)
@@ -243,7 +243,8 @@ class Engine implements PeerEngine {
   }
 
   connectionLost(peer: PeerId, loss: ConnectionLoss): void {
-    this.#pace.hurry(this.#nowMs)
+    // The dead are dialled again and again, for as long as they are members.
+    if (this.#roster.isPresent(peer) || peer === this.#knownLeader()) this.#hurryFor(peer)
     this.#raft.connectionLost(peer)
     this.#requests.lost(peer)
     this.#roster.membership.connectionLost(peer, loss, this.#nowMs)
@@ -275,8 +276,16 @@ class Engine implements PeerEngine {
 
   ready(): Ready | undefined {
     const ready = this.#takeReady()
-    if (ready !== undefined) this.#pace.does(ready, this.#nowMs, this.#raft.isLeader && this.#isFollowedUp(ready.committed))
+    if (ready === undefined) return undefined
+    this.#pace.does(ready, this.#nowMs, this.#raft.isLeader && this.#isFollowedUp(ready.committed))
+    for (const { peer } of ready.members) this.#hurryFor(peer)
     return ready
+  }
+
+  /** Something became of a member. The leader may have to give its works away; for all others it matters only if they may get another leader. */
+  #hurryFor(peer: PeerId): void {
+    const leader = this.#knownLeader()
+    if (leader === undefined || leader === peer || leader === this.#self) this.#pace.hurry(this.#nowMs)
   }
 
   /** A leader passes entries on to mirrors, and plans the next change of voters after the last one. */

@@ -20,7 +20,7 @@ import type { Applied, EngineOptions, EngineStatus, Kept, PeerEngine, Ready, Rec
 
 /** The engine of a guest; what a log held that it had before does not matter. */
 export function createGuestEngine(options: EngineOptions, _recovered: Recovered, random: Random): PeerEngine {
-  return new GuestEngine(options.self, random)
+  return new GuestEngine(options, random)
 }
 
 const nobody: ReadonlySet<PeerId> = new Set()
@@ -47,9 +47,9 @@ class GuestEngine implements PeerEngine {
   #nextSearchMs: BootMs = 0
   #watched: ReadonlySet<PeerId> = nobody
 
-  constructor(self: PeerId, random: Random) {
+  constructor({ self, arrives }: EngineOptions, random: Random) {
     this.#self = self
-    this.#roster = new Roster(self, noLog, createMembership({ self, isGuest: true }, random))
+    this.#roster = new Roster(self, noLog, createMembership({ self, isGuest: true, arrives }, random))
   }
 
   bootstrap(): void {
@@ -58,7 +58,7 @@ class GuestEngine implements PeerEngine {
 
   step(from: PeerId, message: Message): void {
     if (from === this.#self) return
-    this.#pace.hears(from, message, this.#nowMs)
+    this.#pace.hears(message, this.#nowMs)
     if (message.zone === 'membership') this.#roster.membership.step(from, message.body, this.#nowMs)
     else if (message.zone === 'ownership' && message.body.kind === 'leaseGrant' && this.#healthy) {
       const { body } = message
@@ -122,7 +122,13 @@ class GuestEngine implements PeerEngine {
   }
 
   sleep(nowMs: BootMs): number {
-    return this.#pace.sleeps(nowMs, this.#roster.membership.dueMs())
+    return this.#pace.sleeps(nowMs, Math.min(this.#roster.membership.dueMs(), this.#leaderDueMs()))
+  }
+
+  /** When the next peer is asked whether it leads, or the leader counts as lost. */
+  #leaderDueMs(): BootMs {
+    if (this.#leader !== undefined) return (this.#askedMs ?? Number.POSITIVE_INFINITY) + leaderSilentMs
+    return this.#healthy && !this.#leaving && this.#candidates.length > 0 ? this.#nextSearchMs : Number.POSITIVE_INFINITY
   }
 
   propose(proposal: ProposalId): void {
@@ -154,7 +160,6 @@ class GuestEngine implements PeerEngine {
   }
 
   connectionLost(peer: PeerId, loss: ConnectionLoss): void {
-    this.#pace.hurry(this.#nowMs)
     this.#roster.membership.connectionLost(peer, loss, this.#nowMs)
     if (peer === this.#leader) this.#loseLeader(peer)
   }

@@ -14,8 +14,7 @@ export const stoodStillMs = 400
 /** Something goes on for so long after a sign of it: longer than it takes to suspect a peer and to agree that it is dead. */
 export const restlessMs = 5_000
 
-/** An answer that takes longer, and a leader that is silent for longer, are such signs. The second is shorter than any election timeout. */
-export const answerUsualMs = 60
+/** A leader that is silent for longer is such a sign. Shorter than any election timeout. */
 export const heartbeatUsualMs = restingHeartbeatMs + 100
 
 /** A proposal or read that found no leader for so long is answered with `noLeader`. */

@@ -1,16 +1,14 @@
 // How long a peer may sleep between two ticks of the engine's clock. While all is well a tick finds nothing to do, and waking
-// a thread costs more than the tick. So it ticks when the next heartbeat or probe is due, until there is something whose
-// timers are short: a start, a vote, a lost connection, a question without an answer, a leader that is late. Messages bring
+// a thread costs more than the tick. So it ticks when the next heartbeat is due or membership has something to do, until there is
+// something else whose timers are short: a start, a vote, a leader that is late, a voter that is missed. Messages bring
 // the engine the time with them in any case. It judges nobody.
-import type { BootMs, PeerId } from '../base/ids.ts'
+import type { BootMs } from '../base/ids.ts'
 import type { Message } from '../message/message.ts'
 import type { Ready } from './types.ts'
-import { answerUsualMs, heartbeatUsualMs, quietTickMs, restlessMs, stoodStillMs, tickMs } from './limits.ts'
+import { heartbeatUsualMs, quietTickMs, restlessMs, stoodStillMs, tickMs } from './limits.ts'
 
 export class Pace {
   #restlessUntilMs = Number.NEGATIVE_INFINITY
-  /** Peers that were asked whether they live and have said nothing since, with the time of the first question. */
-  readonly #asked = new Map<PeerId, number>()
   /** When a leader was last heard. */
   #ledMs = Number.NEGATIVE_INFINITY
   #tickedMs: BootMs = 0
@@ -50,34 +48,22 @@ export class Pace {
     this.#restlessUntilMs = Math.max(this.#restlessUntilMs, nowMs + forMs)
   }
 
-  #sends(to: PeerId, message: Message, nowMs: BootMs): void {
-    if (message.zone === 'membership' && message.body.kind === 'ping') {
-      if (!this.#asked.has(to)) this.#asked.set(to, nowMs)
-    } else if (message.zone === 'consensus') {
-      if (isOfElection(message)) this.hurry(nowMs)
-    }
-  }
-
-  hears(from: PeerId, message: Message, nowMs: BootMs): void {
-    this.#asked.delete(from)
+  hears(message: Message, nowMs: BootMs): void {
     if (message.zone !== 'consensus') return
     if (message.body.kind === 'append') this.#ledMs = nowMs
     if (isOfElection(message)) this.hurry(nowMs)
   }
 
   /** What the engine wants done. `isFollowedUp`: there is more to do about what was committed, with one of the next ticks. */
-  does({ send, sendAfterSave, members }: Ready, nowMs: BootMs, isFollowedUp: boolean): void {
-    for (const { to, message } of send) this.#sends(to, message, nowMs)
-    for (const { to, message } of sendAfterSave) this.#sends(to, message, nowMs)
+  does({ send, sendAfterSave }: Ready, nowMs: BootMs, isFollowedUp: boolean): void {
+    for (const { message } of send) if (isOfElection(message)) this.hurry(nowMs)
+    for (const { message } of sendAfterSave) if (isOfElection(message)) this.hurry(nowMs)
     if (isFollowedUp) this.hurry(nowMs, 3 * tickMs)
-    if (members.length > 0) this.hurry(nowMs)
   }
 
   /** Whether no timer of the engine is short. */
   isQuiet(nowMs: BootMs): boolean {
-    if (nowMs < this.#restlessUntilMs || isLate(nowMs - this.#ledMs, heartbeatUsualMs)) return false
-    for (const askedMs of this.#asked.values()) if (isLate(nowMs - askedMs, answerUsualMs)) return false
-    return true
+    return nowMs >= this.#restlessUntilMs && !isLate(nowMs - this.#ledMs, heartbeatUsualMs)
   }
 
   /** How long to sleep now, when the next heartbeat or probe is due at `dueMs`. */

@@ -114,6 +114,12 @@ export class Roster {
     return (this.#heardMs.get(peer) ?? -Infinity) >= sinceMs
   }
 
+  /** Whether it is alive or only suspected. */
+  isPresent(peer: PeerId): boolean {
+    const state = this.#members.get(peer)?.state
+    return state !== 'dead' && state !== 'left'
+  }
+
   member(peer: PeerId): Member | undefined {
     return this.#members.get(peer)
   }

@@ -57,6 +57,8 @@ export interface EngineOptions {
   readonly maxUnsavedBytes?: number
   /** How long a peer without its log waits before it asks how far to catch up; the usual time when left out. Tests on one machine wait less. */
   readonly damagedQuietMs?: number
+  /** The driver calls `announce` only once it has connected with the others; until then no silence of theirs is held against them. */
+  readonly arrives?: boolean
 }
 
 /** What the state machine reports after it has applied entries. */

@@ -12,7 +12,7 @@ export const probePeriodShareMs = 450
 /** From so many others on a peer probes its neighbours only (Neighbours): so many that seem alive, each once in this time, */
 export const ringFrom = 9
 export const neighboursMost = 2
-export const neighbourTurnMs = 600
+export const neighbourTurnMs = 900
 /** and whoever is suspected among so many that come next. Above `maxConfirmations`, since some are silent too or were told late. */
 export const suspectNeighbours = 16
 
@@ -50,6 +50,12 @@ export const maxConfirmations = 3
 /** Whoever suspects by its own probes asks the suspect again this often, and tells it of the suspicion. */
 export const suspectPeriodMs = 300
 
+/**
+ * A peer that starts has connected with all others after this long at most, and a newcomer is not probed until then unless it says so.
+ * Shorter: newcomers on a busy machine are suspected; longer: one that never starts is shown as alive for longer.
+ */
+export const arrivalMs = 20_000
+
 /** One of the dead or departed is pinged this often, so that a healed partition finds itself. */
 export const deadPeriodMs = 1000
 
@@ -66,8 +72,10 @@ export const stallMs = 400
 
 /** A rumour rides on this many messages times log2(members + 1), then rests. */
 export const transmitFactor = 3
-/** Fresh rumours are told to this many peers at once, by each who learns them. */
+/** Fresh rumours are told to this many peers at once, by each who learns them at second hand. */
 export const newsFanout = 4
+/** Among so many at most, all of which are connected, whoever makes a claim tells everybody, and nobody passes it on at once: a quarter of the messages. */
+export const tellAllMost = 64
 /** Rumours on one message; the rest wait for the next one. */
 export const maxRumoursPerMessage = 8
 /** Estimated size of the rumours on one message; the rest wait for the next one. */

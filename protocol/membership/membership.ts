@@ -6,28 +6,26 @@ import type { BootMs, PeerId } from '../base/ids.ts'
 import type { Random } from '../base/random.ts'
 import type { MembershipMessage, Rumour } from '../message/membership.ts'
 import {
-  answerHoldsMs, crashProofMs, deadPeriodMs, directTimeoutMs, lateTickMs, maxAddresses, maxGuestRelays, maxHelpers, maxRelays, maxRumoursPerMessage,
+  answerHoldsMs, crashProofMs, deadPeriodMs, directTimeoutMs, lateTickMs, maxAddresses, maxGuestRelays, maxHelpers, maxRelays,
   neighbourTurnMs, newsFanout, probePeriodMaxMs, probePeriodMinMs, probePeriodShareMs,
-  ringFrom, roundsMs, stallMs, suspectPeriodMs,
+  ringFrom, roundsMs, stallMs, suspectPeriodMs, tellAllMost,
 } from './limits.ts'
+import { claim, isBack, present, sameHint } from './claims.ts'
 import { Hearsay } from './hearsay.ts'
+import { Latecomers } from './latecomers.ts'
 import { LocalHealth } from './local-health.ts'
 import { MemberTable, supersedes, view } from './member-table.ts'
 import type { MemberRecord } from './member-table.ts'
 import { Neighbours } from './neighbours.ts'
+import { Newcomers } from './newcomers.ts'
+import { type Fresh, News } from './news.ts'
 import { ProbeOrder } from './probe-order.ts'
 import { Prober, withRumours } from './prober.ts'
 import type { BareMessage } from './prober.ts'
 import { RumourQueue } from './rumour-queue.ts'
-import { neededConfirmations, suspicionIsOver } from './suspicion.ts'
+import { neededConfirmations, suspicionEndsMs, suspicionIsOver } from './suspicion.ts'
 import type { Suspicion } from './suspicion.ts'
-import type { AddressHint, ConnectionLoss, Member, MembershipMachine, MembershipOutput } from './types.ts'
-
-export interface MembershipOptions {
-  readonly self: PeerId
-  /** Others take its word for itself only. */
-  readonly isGuest?: boolean
-}
+import type { AddressHint, ConnectionLoss, Member, MembershipMachine, MembershipOptions, MembershipOutput } from './types.ts'
 
 /** A peer's view of the others. Chance decides whom it probes and whom it tells first. */
 export function createMembership(options: MembershipOptions, random: Random): MembershipMachine {
@@ -48,6 +46,8 @@ class Membership implements MembershipMachine {
   readonly #table = new MemberTable()
   readonly #queue = new RumourQueue()
   readonly #health = new LocalHealth()
+  readonly #latecomers = new Latecomers()
+  readonly #newcomers = new Newcomers()
   readonly #order: ProbeOrder
   readonly #prober: Prober
   /** Alive or suspect: those whom the rounds of probes visit. */
@@ -60,11 +60,12 @@ class Membership implements MembershipMachine {
   readonly #owed = new Set<PeerId>()
   /** Peers that must hear our newest claim: those that repeated an outdated one, and one after the other all, lest one has missed it. */
   readonly #outdated = new Set<PeerId>()
-  /** Fresh rumours that this step brought: told to some at the next tick. */
-  #news: Rumour[] = []
+  readonly #news: News
   #send: { readonly to: PeerId; readonly message: MembershipMessage }[] = []
   #own: Omit<MemberRecord, 'suspicion'>
   #ownChanged = true
+  /** Undefined among peers that are connected from the beginning. */
+  #arrival: 'connecting' | 'announced' | undefined
   #nextProbeMs: BootMs = 0
   #nextRoundMs: BootMs = 0
   /** Somebody is to be probed in turn. */
@@ -82,13 +83,16 @@ class Membership implements MembershipMachine {
   constructor(options: MembershipOptions, random: Random) {
     this.#self = options.self
     this.#isGuest = options.isGuest === true
+    this.#arrival = options.arrives === true ? 'connecting' : undefined
     this.#random = random
+    this.#news = new News(options.self)
     this.#order = new ProbeOrder(random)
     this.#rounds = new ProbeOrder(random)
     this.#neighbours = new Neighbours(options.self, (peer) => (peer === this.#self ? this.#isGuest : this.#hearsay.isGuest(peer)))
     this.#own = { peer: options.self, state: 'alive', incarnation: 0, addresses: [], addressSequence: 0, sinceMs: 0 }
     const deps = {
       health: this.#health,
+      latecomers: this.#latecomers,
       send: (to: PeerId, message: BareMessage): void => this.#sendBare(to, message),
       isSuspect: (target: PeerId): boolean => this.#table.get(target)?.state === 'suspect',
       // A guest could say that it hears somebody who is gone.
@@ -106,6 +110,8 @@ class Membership implements MembershipMachine {
       this.#presentChanged()
       this.#table.add(peer, hint, nowMs)
       this.#present.add(peer)
+      // Whom it learns of while it still connects may have been a member for long.
+      if (this.#arrival === 'announced') this.#newcomers.expect(peer, nowMs)
     }
     this.#cachedMembers = undefined
   }
@@ -120,10 +126,12 @@ class Membership implements MembershipMachine {
     this.#presentChanged()
     this.#table.remove(peer)
     this.#hearsay.forget(peer)
+    this.#latecomers.forget(peer)
+    this.#newcomers.forget(peer)
     this.#queue.forget(peer)
     this.#prober.forget(peer)
     for (const known of [this.#present, this.#absent, this.#answeredMs, this.#owed, this.#outdated]) known.delete(peer)
-    this.#news = this.#news.filter((rumour) => rumour.peer !== peer)
+    this.#news.forget(peer)
     this.#cachedMembers = undefined
   }
 
@@ -167,7 +175,8 @@ class Membership implements MembershipMachine {
     this.#lastTickMs = nowMs
     if (gapMs > lateTickMs) this.#health.late(gapMs, nowMs)
     if (gapMs >= stallMs) this.#stalled(gapMs)
-    if (this.#own.state !== 'left') this.#probeNext(nowMs)
+    this.#newcomers.tick(nowMs)
+    if (this.#probesInTurn) this.#probeNext(nowMs)
     const heardMs = gapMs > lateTickMs ? nowMs - gapMs : nowMs
     for (const target of this.#prober.tick(heardMs)) this.#suspect(target, nowMs)
     for (const record of this.#table.suspects()) this.#judge(record, heardMs)
@@ -175,12 +184,17 @@ class Membership implements MembershipMachine {
     this.#table.invariants()
   }
 
+  get #probesInTurn(): boolean {
+    return this.#own.state !== 'left' && this.#arrival !== 'connecting'
+  }
+
   answered(peer: PeerId, nowMs: BootMs): void {
+    this.#newcomers.forget(peer)
     if (this.#table.get(peer)?.state === 'alive') this.#answeredMs.set(peer, nowMs)
   }
 
   connectionLost(peer: PeerId, loss: ConnectionLoss, nowMs: BootMs): void {
-    if (!this.#present.has(peer) || this.#own.state === 'left') return
+    if (!this.#present.has(peer) || this.#newcomers.has(peer) || this.#own.state === 'left') return
     const suspicion = this.#table.get(peer)?.suspicion
     // A suspect of ours is asked again at its own pace: a probe for every refusal would be refused, and so on without end.
     if (suspicion?.by.has(this.#self) !== true) this.#prober.probe(peer, true, nowMs)
@@ -189,6 +203,7 @@ class Membership implements MembershipMachine {
   }
 
   announce(addresses: readonly string[]): void {
+    this.#arrival &&= 'announced'
     this.#renew(this.#own.incarnation + 1, this.#own.addressSequence + 1, addresses.slice(0, maxAddresses))
   }
 
@@ -225,9 +240,9 @@ class Membership implements MembershipMachine {
     if (record === undefined) return
     const fresherHint = this.#table.hint(record, rumour.addresses, rumour.addressSequence)
     if (rumour.state === 'dead' && present(record) && supersedes(rumour, record)) return this.#condemn(record, rumour, nowMs)
-    if (supersedes(rumour, record)) return this.#believe(record, rumour, nowMs)
+    if (supersedes(rumour, record)) return this.#believe(record, this.#newsOf(from, rumour), nowMs)
     if (fresherHint) this.#cachedMembers = undefined
-    if (rumour.state === 'suspect' && record.state === 'suspect' && rumour.incarnation === record.incarnation) this.#confirm(record, rumour)
+    if (rumour.state === 'suspect' && record.state === 'suspect' && rumour.incarnation === record.incarnation) this.#confirm(record, this.#newsOf(from, rumour))
     // A peer in a new life counts from the start again until it is told where its last life ended.
     const behind = rumour.incarnation < record.incarnation || (rumour.state === 'alive' && rumour.addressSequence < record.addressSequence)
     if (from === rumour.peer && behind) this.#owed.add(from)
@@ -262,16 +277,17 @@ class Membership implements MembershipMachine {
     this.#own = { ...this.#own, incarnation, addressSequence, addresses }
     this.#ownChanged = true
     this.#cachedMembers = undefined
-    this.#spread(this.#selfClaim())
+    this.#spread(this.#newsOf(this.#self, this.#selfClaim()))
   }
 
   /** Any state -> the claimed one. */
-  #believe(record: MemberRecord, rumour: Rumour, nowMs: BootMs): void {
+  #believe(record: MemberRecord, news: Fresh, nowMs: BootMs): void {
+    const { rumour } = news
     const suspicion = rumour.state === 'suspect' ? { startedMs: nowMs, by: new Set([rumour.by]), condemned: false, crashed: false, nextAskMs: nowMs } : undefined
     // One of the dead lives: it may have been we who were cut off from all of them, so the next one need not wait its turn.
     if (record.state === 'dead' && rumour.state === 'alive') this.#nextDeadMs = nowMs
     this.#move(record, rumour.state, rumour.incarnation, suspicion, nowMs)
-    this.#spread(rumour)
+    this.#spread(news)
   }
 
   /**
@@ -281,7 +297,7 @@ class Membership implements MembershipMachine {
    */
   #condemn(record: MemberRecord, rumour: Rumour, nowMs: BootMs): void {
     if (record.suspicion === undefined || rumour.incarnation > record.incarnation) {
-      this.#believe(record, { ...rumour, state: 'suspect' }, nowMs)
+      this.#believe(record, { rumour: { ...rumour, state: 'suspect' }, isToldAll: false }, nowMs)
       this.#owed.add(record.peer)
       this.#prober.nudge(record.peer)
     }
@@ -289,6 +305,9 @@ class Membership implements MembershipMachine {
   }
 
   #move(record: MemberRecord, state: Rumour['state'], incarnation: number, suspicion: MemberRecord['suspicion'], nowMs: BootMs): void {
+    this.#newcomers.forget(record.peer)
+    // A daemon that crashed was not late.
+    if (state === 'alive' && record.suspicion?.crashed === false) this.#latecomers.refuted(record.peer, nowMs - record.sinceMs, nowMs)
     this.#table.move(record, state, incarnation, suspicion, nowMs)
     this.#cachedMembers = undefined
     const isPresent = present(record)
@@ -301,21 +320,22 @@ class Membership implements MembershipMachine {
   }
 
   /** Counts one more accuser, and passes it on while it still shortens the wait (Lifeguard, section IV-C). */
-  #confirm(record: MemberRecord, rumour: Rumour): void {
+  #confirm(record: MemberRecord, news: Fresh): void {
+    const { rumour } = news
     const suspicion = record.suspicion
     if (suspicion === undefined || suspicion.by.has(rumour.by)) return
     if (suspicion.by.size > neededConfirmations(this.#othersBeside())) return
     suspicion.by.add(rumour.by)
-    this.#spread(rumour)
+    this.#spread(news)
   }
 
   /** A probe of ours failed: alive -> suspect, or one more accuser. */
   #suspect(target: PeerId, nowMs: BootMs): void {
     const record = this.#table.get(target)
     if (record === undefined || !this.#present.has(target)) return
-    const rumour = claim(record, 'suspect', this.#self)
-    if (record.state === 'alive') this.#believe(record, rumour, nowMs)
-    else this.#confirm(record, rumour)
+    const news = this.#newsOf(this.#self, claim(record, 'suspect', this.#self))
+    if (record.state === 'alive') this.#believe(record, news, nowMs)
+    else this.#confirm(record, news)
   }
 
   /** Suspect -> dead when the wait is over; until then its accusers keep asking it. */
@@ -323,7 +343,7 @@ class Membership implements MembershipMachine {
     const suspicion = record.suspicion
     assert(suspicion !== undefined, 'a suspect has a suspicion')
     if (suspicionIsOver(suspicion, this.#othersBeside(), nowMs, this.#health.patience(nowMs))) {
-      this.#believe(record, claim(record, 'dead', this.#self), nowMs)
+      this.#believe(record, this.#newsOf(this.#self, claim(record, 'dead', this.#self)), nowMs)
     } else if (suspicion.by.has(this.#self)) this.#askSuspect(record, suspicion, nowMs)
   }
 
@@ -336,14 +356,29 @@ class Membership implements MembershipMachine {
   }
 
   dueMs(): BootMs {
-    let dueMs = Math.min(this.#hearsay.dueMs(), this.#isProbing ? this.#nextProbeMs : Number.POSITIVE_INFINITY)
+    if (!this.#news.isEmpty) return 0
+    let dueMs = Math.min(this.#prober.dueMs(), this.#probesInTurn ? this.#turnDueMs() : Number.POSITIVE_INFINITY)
+    for (const { suspicion } of this.#table.suspects()) {
+      if (suspicion === undefined) continue
+      dueMs = Math.min(dueMs, suspicionEndsMs(suspicion, this.#othersBeside(), this.#health.patience(this.#lastTickMs ?? 0)))
+      if (suspicion.by.has(this.#self)) dueMs = Math.min(dueMs, suspicion.nextAskMs)
+    }
+    return dueMs
+  }
+
+  /** When `#probeNext` has something to do that cannot wait. */
+  #turnDueMs(): BootMs {
+    let dueMs = this.#hearsay.dueMs()
+    // A suspect is probed in turn, also by those that probed nobody before.
+    if (this.#isProbing || this.#table.suspects().length > 0) dueMs = Math.min(dueMs, this.#nextProbeMs)
+    if (this.#absent.size > 0) dueMs = Math.min(dueMs, this.#nextDeadMs)
     for (const atMs of this.#answeredMs.values()) dueMs = Math.min(dueMs, atMs + answerHoldsMs)
     return dueMs
   }
 
   /** Whether a live peer needs no probe of ours in its turn: it answers us anyway, or somebody else watches it. A suspect is everybody's business. */
   #isSpared(peer: PeerId): boolean {
-    return this.#answeredMs.has(peer) || (this.#watched.has(peer) && this.#table.get(peer)?.state === 'alive')
+    return this.#answeredMs.has(peer) || this.#newcomers.has(peer) || (this.#watched.has(peer) && this.#table.get(peer)?.state === 'alive')
   }
 
   #probeNext(nowMs: BootMs): void {
@@ -367,7 +402,7 @@ class Membership implements MembershipMachine {
     if (nowMs >= this.#nextRoundMs) {
       this.#nextRoundMs = nowMs + roundsMs
       const target = this.#rounds.next(this.#present)
-      if (target !== undefined) {
+      if (target !== undefined && !this.#newcomers.has(target)) {
         this.#outdated.add(target)
         this.#prober.probe(target, false, nowMs)
       }
@@ -412,24 +447,38 @@ class Membership implements MembershipMachine {
     return this.#queue.take(to, this.#table.size + 1, owed)
   }
 
-  #spread(rumour: Rumour): void {
-    this.#queue.put(rumour)
-    this.#news.push(rumour)
+  #spread(news: Fresh): void {
+    this.#queue.put(news.rumour)
+    this.#news.add(news)
+  }
+
+  /** What `from` says. A full peer tells its own claims to everybody; not its verdicts of death, since all come to those at once. */
+  #newsOf(from: PeerId, rumour: Rumour): Fresh {
+    const isGuest = from === this.#self ? this.#isGuest : this.#hearsay.isGuest(from)
+    return { rumour, isToldAll: rumour.by === from && rumour.state !== 'dead' && !isGuest && this.#table.size < tellAllMost }
   }
 
   #tellNews(): void {
-    if (this.#news.length === 0) return
-    const news = this.#news.slice(-maxRumoursPerMessage)
-    this.#news = []
-    // The queue gives the least told first, which is what is new.
-    for (const peer of this.#someAlive(newsFanout, this.#self)) this.#sendNews(peer, [])
+    if (this.#news.isEmpty) return
+    const { newest, own, isPassedOn } = this.#news.take()
+    if (own.length > 0) {
+      for (const peer of this.#present) if (this.#isListener(peer)) this.#sendNews(peer, own)
+    } else if (isPassedOn) {
+      // The queue gives the least told first, which is what is new.
+      for (const peer of this.#someAlive(newsFanout, this.#self)) this.#sendNews(peer, [])
+    }
     // A guest that hears it from another only looks for itself. So each is told by two who are believed, however many they are.
-    for (const peer of this.#neighbours.guests(this.#present)) this.#sendNews(peer, news)
+    for (const peer of this.#neighbours.guests(this.#present)) this.#sendNews(peer, newest)
+  }
+
+  /** Whether a member is told news and asked for help: a full peer that has arrived. */
+  #isListener(peer: PeerId): boolean {
+    return !this.#hearsay.isGuest(peer) && !this.#newcomers.has(peer)
   }
 
   /** Some whose word counts. */
   #someAlive(count: number, except: PeerId): readonly PeerId[] {
-    const alive = [...this.#present].filter((peer) => peer !== except && !this.#hearsay.isGuest(peer) && this.#table.get(peer)?.state === 'alive')
+    const alive = [...this.#present].filter((peer) => peer !== except && this.#isListener(peer) && this.#table.get(peer)?.state === 'alive')
     return this.#random.shuffle(alive).slice(0, count)
   }
 
@@ -447,18 +496,3 @@ class Membership implements MembershipMachine {
 
 const nothing: MembershipOutput = { send: [], changed: [] }
 const nobody: ReadonlySet<PeerId> = new Set()
-const present = (record: MemberRecord): boolean => record.state === 'alive' || record.state === 'suspect'
-
-/** Nobody refutes what a guest believes: to it, whoever speaks lives, unless it was the last word before leaving. */
-function isBack({ peer, state }: MemberRecord, { rumours }: MembershipMessage): boolean {
-  return state === 'left' ? rumours.some((rumour) => rumour.peer === peer && rumour.state === 'alive') : state !== 'alive'
-}
-
-function claim(record: MemberRecord, state: Rumour['state'], by: PeerId): Rumour {
-  const addresses = state === 'alive' ? record.addresses : []
-  return { peer: record.peer, state, incarnation: record.incarnation, by, addresses, addressSequence: record.addressSequence }
-}
-
-function sameHint(rumour: Rumour, own: Pick<MemberRecord, 'addresses' | 'addressSequence'>): boolean {
-  return rumour.addressSequence === own.addressSequence && rumour.addresses.join() === own.addresses.join()
-}

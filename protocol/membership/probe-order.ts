@@ -1,12 +1,13 @@
-// Whom to probe next: everybody once in each round, each round in another order (SWIM, section 4.3), so that a silent
-// peer waits at most two rounds. It holds names only and does not know how they are.
+// Whom to probe next: everybody once in each round (SWIM, section 4.3). The order is drawn once and then kept, so that a silent
+// peer waits at most one round: with a new order for each it would be two. It holds names only and does not know how they are.
 import type { PeerId } from '../base/ids.ts'
 import type { Random } from '../base/random.ts'
 
-/** Shuffled rounds over a changing set of peers. */
+/** Rounds over a changing set of peers. */
 export class ProbeOrder {
   readonly #random: Random
   #round: PeerId[] = []
+  #done = new Set<PeerId>()
 
   constructor(random: Random) {
     this.#random = random
@@ -16,9 +17,13 @@ export class ProbeOrder {
   next(peers: ReadonlySet<PeerId>): PeerId | undefined {
     for (let begun = 0; begun < 2; begun++) {
       for (let peer = this.#round.pop(); peer !== undefined; peer = this.#round.pop()) {
-        if (peers.has(peer)) return peer
+        if (!peers.has(peer)) continue
+        this.#done.add(peer)
+        return peer
       }
-      this.#round = this.#random.shuffle([...peers])
+      const newcomers = this.#random.shuffle([...peers].filter((peer) => !this.#done.has(peer)))
+      this.#round = [...newcomers, ...[...this.#done].reverse()]
+      this.#done = new Set()
     }
     return undefined
   }

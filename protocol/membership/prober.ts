@@ -7,6 +7,7 @@ import type { MembershipMessage } from '../message/membership.ts'
 import {
   directTimeoutMs, hastyDirectTimeoutMs, hastyIndirectTimeoutMs, indirectTimeoutMs, maxProbes, maxRelays, nackShare,
 } from './limits.ts'
+import type { Latecomers } from './latecomers.ts'
 import type { LocalHealth } from './local-health.ts'
 import type { ConnectionLoss } from './types.ts'
 
@@ -17,6 +18,7 @@ export type BareMessage =
 
 export interface ProberDeps {
   readonly health: LocalHealth
+  readonly latecomers: Latecomers
   send(to: PeerId, message: BareMessage): void
   /** Whether the target's silence is known already. */
   isSuspect(target: PeerId): boolean
@@ -73,8 +75,12 @@ export class Prober {
     // Only our own: whoever asked us to help still waits for our word.
     this.#giveUp(target)
     this.#sequence++
-    const directMs = Math.max(0, this.#deps.health.stretchMs(hasty ? hastyDirectTimeoutMs : directTimeoutMs, nowMs) - silentMs)
-    const indirectMs = this.#deps.health.stretchMs(hasty ? hastyIndirectTimeoutMs : indirectTimeoutMs, nowMs)
+    const { health, latecomers } = this.#deps
+    // No connection is lost by being late.
+    const leastTimes = hasty ? 1 : latecomers.times(target, nowMs)
+    const stretchedMs = (usualMs: number): number => Math.max(health.stretchMs(usualMs, nowMs), usualMs * leastTimes)
+    const directMs = Math.max(0, stretchedMs(hasty ? hastyDirectTimeoutMs : directTimeoutMs) - silentMs)
+    const indirectMs = stretchedMs(hasty ? hastyIndirectTimeoutMs : indirectTimeoutMs)
     const probe: Probe = {
       target, sequence: this.#sequence, hasty, helpers: [], nackedBy: new Set(), refused: false,
       directUntilMs: nowMs + directMs, endsMs: nowMs + directMs + indirectMs,
@@ -164,6 +170,14 @@ export class Prober {
       relay.nackMs += gapMs
       relay.endsMs += gapMs
     }
+  }
+
+  /** When a tick has something to do, if no answer comes until then. */
+  dueMs(): BootMs {
+    let dueMs = Number.POSITIVE_INFINITY
+    for (const probe of this.#probes.values()) dueMs = Math.min(dueMs, isHopeless(probe) ? 0 : probe.directUntilMs, probe.endsMs)
+    for (const relay of this.#relays.values()) if (!relay.nacked) dueMs = Math.min(dueMs, relay.nackMs)
+    return dueMs
   }
 
   /** Moves probes on; returns the targets whose probes failed. */

@@ -35,8 +35,13 @@ export function neededConfirmations(others: number): number {
   return Math.min(maxConfirmations, others)
 }
 
-/** Whether the suspicion has lasted long enough; `patience` times as long as usual where everybody is late. */
-export function suspicionIsOver(suspicion: Suspicion, others: number, nowMs: BootMs, patience = 1): boolean {
+/** When the suspicion has lasted long enough; `patience` times as long as usual where everybody is late. */
+export function suspicionEndsMs(suspicion: Suspicion, others: number, patience = 1): BootMs {
   const timeoutMs = suspicion.condemned ? suspicionMinMs : suspicionTimeoutMs(suspicion.by.size - 1, others)
-  return nowMs - suspicion.startedMs >= timeoutMs * patience + (suspicion.crashed ? crashGraceMs : 0)
+  return suspicion.startedMs + timeoutMs * patience + (suspicion.crashed ? crashGraceMs : 0)
+}
+
+/** Whether that time has come. */
+export function suspicionIsOver(suspicion: Suspicion, others: number, nowMs: BootMs, patience = 1): boolean {
+  return nowMs >= suspicionEndsMs(suspicion, others, patience)
 }

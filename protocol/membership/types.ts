@@ -36,6 +36,14 @@ export interface MembershipOutput {
  */
 export type ConnectionLoss = 'lost' | 'refused'
 
+export interface MembershipOptions {
+  readonly self: PeerId
+  /** Others take its word for itself only. */
+  readonly isGuest?: boolean
+  /** Peers have to connect with the others first, and call `announce` when they have. Until then they probe nobody in turn, and newcomers are not probed. */
+  readonly arrives?: boolean | undefined
+}
+
 /** SWIM with Lifeguard as a state machine. No clock: time comes with each call. */
 export interface MembershipMachine {
   /** A peer admitted by the agreed log; starts alive. Known peers only get a newer hint. `isGuest`: its word counts for itself only. */
@@ -45,7 +53,7 @@ export interface MembershipMachine {
   step(from: PeerId, message: MembershipMessage, nowMs: BootMs): void
   /** `watched`: peers that somebody else asks all the time, and who would say if one of them was silent. */
   tick(nowMs: BootMs, restedMs?: number, watched?: ReadonlySet<PeerId>): void
-  /** When the next probe is due, if nothing happens until then. */
+  /** When a tick has something to do, if nothing happens until then: a probe, news to tell, or the end of a wait. */
   dueMs(): BootMs
   /** A peer answered something else than a ping, or shows itself as often as others would answer. */
   answered(peer: PeerId, nowMs: BootMs): void

@@ -8,6 +8,7 @@ import { required, unreachable } from '../../../protocol/base/assert.ts'
 import type { LogIndex, PeerId } from '../../../protocol/base/ids.ts'
 import { tickMs } from '../../../protocol/engine/limits.ts'
 import type { EngineOptions, EngineStatus, PeerEngine, Recovered, SystemState } from '../../../protocol/engine/types.ts'
+import { arrivalMs } from '../../../protocol/membership/limits.ts'
 import type { Member } from '../../../protocol/membership/types.ts'
 import type { WorkReport } from '../../../protocol/message/ownership.ts'
 import { type Clock, delay } from '../../base/clock.ts'
@@ -94,6 +95,8 @@ export class Core {
   readonly #gone = new Set<PeerId>()
   /** A state of at least this index has to come before anything is applied. */
   #missing: LogIndex | undefined
+  /** Until when this peer may wait for its first connections before it announces itself; undefined once it has. */
+  #arrivesByMs: number | undefined
   #told = ''
   #starting: Promise<void> | undefined
 
@@ -198,7 +201,7 @@ export class Core {
     await gossip?.start()
     await lanes.start()
     driver.tick()
-    driver.announce(this.#ownAddresses(host))
+    this.#arrivesByMs = clock.bootMs() + arrivalMs
     this.#missing = log.fetchFrom
     this.#link.send({
       kind: 'started', addresses: this.#ownAddresses(host), foundMs: log.recovered.entries.at(-1)?.timeMs ?? 0,
@@ -246,7 +249,7 @@ export class Core {
   #engine(self: PeerId, recovered: Recovered, random: Random): PeerEngine {
     const { cluster, maxVoters, works, bootstrap } = this.#options
     const create = this.#isGuest ? this.#deps.createGuestEngine : this.#deps.createEngine
-    const engine = create({ self, cluster, maxVoters, works }, recovered, random.fork())
+    const engine = create({ self, cluster, maxVoters, works, arrives: true }, recovered, random.fork())
     const empty = recovered.entries.length === 0 && recovered.snapshot.index === 0 && recovered.hardState.term === 0
     if (bootstrap && empty) engine.bootstrap()
     if (this.#system.peers.length > 0) {
@@ -308,12 +311,22 @@ export class Core {
     if (reports !== undefined) this.#obey({ kind: 'beat', reports })
     if (this.#isDue('pulse', pulseMs, nowMs)) this.#watchMain(running)
     running.lanes.tick()
+    this.#arrive(running, nowMs)
     this.#fetchMissing(running)
     if (!this.#isDue('status', isQuiet ? quietStatusMs : statusMs, nowMs)) return
     const status = running.driver.status()
     this.#tellStatus(running, status)
     if (this.#isDue('probe', mirrorProbeMs, nowMs)) this.#probe(running, status)
     if (this.#isDue('call', callMs, nowMs)) running.finding.turn(!status.quorum)
+  }
+
+  /** Once it knows the members and has dialled them all, this peer has time to probe and to be probed. */
+  #arrive({ lanes, driver, host, self }: Running, nowMs: number): void {
+    if (this.#arrivesByMs === undefined) return
+    const isReady = this.#system.peers.some(({ peer }) => peer === self) && !lanes.areConnecting()
+    if (!isReady && nowMs < this.#arrivesByMs) return
+    this.#arrivesByMs = undefined
+    driver.announce(this.#ownAddresses(host))
   }
 
   #isDue(what: 'pulse' | 'status' | 'probe' | 'call', everyMs: number, nowMs: number): boolean {

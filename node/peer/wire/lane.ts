@@ -38,6 +38,7 @@ export class Lane {
   #queue: Uint8Array[] = []
   #queueBytes = 0
   #failures = 0
+  #isNew = true
   #flushing = false
   #stuckSinceMs: number | undefined
 
@@ -47,6 +48,11 @@ export class Lane {
     this.#eager = eager
     if (eager && expectedMs > 0) this.#state = { kind: 'expecting', timer: deps.clock.after(expectedMs, () => this.wake()) }
     else if (eager) this.#open()
+  }
+
+  /** Whether its first dial is still under way. */
+  get isNew(): boolean {
+    return this.#isNew && this.#state.kind === 'opening'
   }
 
   /** Queues a message. */
@@ -103,6 +109,7 @@ export class Lane {
     }
     this.#state = { kind: 'open', stream, sinceMs: this.#deps.clock.bootMs() }
     this.#failures = 0
+    this.#isNew = false
     stream.addEventListener('close', () => this.#ended(stream))
     stream.addEventListener('drain', () => this.#flush())
     // What the other side has to say comes over its own stream; here it only says why it does not listen.
@@ -127,6 +134,7 @@ export class Lane {
     if (this.#state.kind !== 'opening') return
     this.#queue = []
     this.#queueBytes = 0
+    this.#isNew = false
     this.#waitLonger()
     this.#deps.lost(error)
   }

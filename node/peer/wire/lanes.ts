@@ -115,6 +115,11 @@ export class Lanes {
     for (const lane of this.#lanes.values()) lane.tick()
   }
 
+  /** Whether some member is being dialled for the first time. */
+  areConnecting(): boolean {
+    return this.#lanes.values().some((lane) => lane.isNew)
+  }
+
   /** Shown in hellos from now on. */
   renew(certificate: string): void {
     this.#certificate = certificate

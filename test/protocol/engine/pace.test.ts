@@ -2,12 +2,11 @@
 // short timer may run.
 import { strict as assert } from 'node:assert'
 import type { Message } from '../../../protocol/message/message.ts'
-import { answerUsualMs, heartbeatUsualMs, quietTickMs, restlessMs, tickMs } from '../../../protocol/engine/limits.ts'
+import { heartbeatUsualMs, quietTickMs, restlessMs, tickMs } from '../../../protocol/engine/limits.ts'
 import { Pace } from '../../../protocol/engine/pace.ts'
 import type { Ready } from '../../../protocol/engine/types.ts'
 
 const ping: Message = { zone: 'membership', body: { kind: 'ping', sequence: 1, rumours: [] } }
-const ack: Message = { zone: 'membership', body: { kind: 'ack', sequence: 1, rumours: [] } }
 const append: Message = { zone: 'consensus', body: { kind: 'append', term: 1, previousIndex: 0, previousTerm: 0, commit: 0, round: 1, entries: [] } }
 const preVote: Message = { zone: 'consensus', body: { kind: 'preVote', term: 1, lastIndex: 0, lastTerm: 0, transfer: false } }
 
@@ -27,7 +26,7 @@ describe('engine / pace', () => {
   })
 
   for (const [sign, give] of [
-    ['a vote', (pace: Pace) => pace.hears('b', preVote, 0)],
+    ['a vote', (pace: Pace) => pace.hears(preVote, 0)],
     ['something that its caller saw', (pace: Pace) => pace.hurry(0)],
   ] as const) {
     it(`is fine after ${sign}, and quiet again later`, () => {
@@ -38,22 +37,15 @@ describe('engine / pace', () => {
     })
   }
 
-  it('is fine while a question has no answer, until everything about it is decided', () => {
+  it('waits for the answer to a probe until membership has something to do', () => {
     const pace = new Pace()
     pace.does(sends(ping), 0, false)
-    assert.ok(pace.isQuiet(answerUsualMs))
-    assert.equal(pace.untilNextMs(answerUsualMs + 1, Infinity), tickMs)
-    // One that is dead is asked again and again.
-    pace.does(sends(ping), restlessMs, false)
-    assert.ok(pace.isQuiet(answerUsualMs + restlessMs))
-    pace.hears('b', ack, 20_000)
-    pace.does(sends(ping), 20_000, false)
-    assert.ok(!pace.isQuiet(20_000 + answerUsualMs + 1))
+    assert.equal(pace.untilNextMs(100, 250), 151)
   })
 
   it('is fine when the leader is late', () => {
     const pace = new Pace()
-    pace.hears('a', append, 0)
+    pace.hears(append, 0)
     assert.ok(pace.isQuiet(heartbeatUsualMs))
     assert.equal(pace.untilNextMs(heartbeatUsualMs + 1, Infinity), tickMs)
   })

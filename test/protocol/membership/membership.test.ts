@@ -353,7 +353,7 @@ describe('protocol / membership / coming and going', () => {
     assert.equal(probePeriodMs(1), 400)
     assert.equal(probePeriodMs(2), 225)
     assert.equal(probePeriodMs(100), 150)
-    assert.equal(probePeriodMs(2, 100), 300)
+    assert.equal(probePeriodMs(2, 100), 450)
   })
   it('same seed - the same conversation', () => {
     const runs = [1, 2].map(() => {

@@ -15,4 +15,11 @@ describe('protocol / membership / probe order', () => {
     for (let i = 0; i < 10; i++) assert.notEqual(order.next(peers), 'b')
     assert.equal(order.next(new Set()), undefined)
   })
+  it('keeps its order, so that nobody waits for longer than a round', () => {
+    const order = new ProbeOrder(seededRandom(1))
+    const peers = new Set(['a', 'b', 'c', 'd'])
+    const round = (): unknown[] => Array.from({ length: 4 }, () => order.next(peers))
+    const first = round()
+    for (let again = 0; again < 5; again++) assert.deepEqual(round(), first)
+  })
 })

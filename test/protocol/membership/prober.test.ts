@@ -1,5 +1,6 @@
 // One probe's conversation: ping, helpers, nacks, the verdict, and what it does to the local health (Lifeguard, section IV-A).
 import assert from 'node:assert/strict'
+import { Latecomers } from '../../../protocol/membership/latecomers.ts'
 import { LocalHealth } from '../../../protocol/membership/local-health.ts'
 import { Prober } from '../../../protocol/membership/prober.ts'
 
@@ -7,7 +8,7 @@ function prober(helpers: readonly string[]): { probe: Prober; health: LocalHealt
   const sent: string[] = []
   const health = new LocalHealth()
   const deps = {
-    health, isSuspect: () => false, helpers: () => helpers,
+    health, latecomers: new Latecomers(), isSuspect: () => false, helpers: () => helpers,
     send: (to: string, message: { kind: string; sequence: number }): void => { sent.push(`${message.kind} ${message.sequence} -> ${to}`) },
   }
   return { probe: new Prober(deps, 0), health, sent }
