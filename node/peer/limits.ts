@@ -331,7 +331,7 @@ export const linkPacketBytes = 2 * 1024 * 1024
 export const callMs = 2_000
 
 /** A peer that has a leader looks for new networks, on which others may call, once in so many times that long. */
-export const callsToLook = 5
+export const callsToLook = 15
 
 /** Where calls are heard: a multicast group of one's own networks (RFC 2365), and the number of the port for peers, by UDP. */
 export const callGroup = '239.255.74.47'

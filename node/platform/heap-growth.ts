@@ -12,7 +12,7 @@ const busyPercent = 60
 const busyShare = 0.2
 const lookEveryMs = 10_000
 /** So many looks without much to do: a burst is over, and the next one does not follow at once. */
-const looksOfRest = 6
+const looksOfRest = 3
 
 /** By how many percent of what is in use a heap may grow; 0 leaves it to V8. */
 export function heapGrowth(usedBytes: number, utilization: number): number {

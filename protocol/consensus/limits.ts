@@ -5,7 +5,7 @@
 export const heartbeatMs = 200
 
 /** It does so this often while all of them have everything. Shorter: idle peers are woken more often; longer: later elections. */
-export const restingHeartbeatMs = 400
+export const restingHeartbeatMs = 500
 
 /**
  * From one heartbeat to the next the time grows by this factor at most: a follower of an earlier build expects one each 200 ms, and
@@ -20,7 +20,7 @@ export const restingGrowth = 1.5
 export const readHurryMs = 30
 
 /** A voter that heard its leader more recently than this grants no vote (Raft thesis, section 4.2.3). */
-export const electionMinMs = 600
+export const electionMinMs = 700
 
 /** Election timeouts are drawn from `electionMinMs` up to this. A leader that heard no majority for so long steps down. */
 export const electionMaxMs = 1100

@@ -14,7 +14,7 @@ describe('platform / heap growth', () => {
   it('a burst is over once, after a minute of rest', () => {
     const bursts = new Bursts()
     const over = [0, 0.5, 0, 0.3, ...Array(14).fill(0.01)].map((utilization) => bursts.isOver(utilization))
-    deepEqual(over.flatMap((isOver, look) => (isOver ? [look] : [])), [9])
+    deepEqual(over.flatMap((isOver, look) => (isOver ? [look] : [])), [6])
   })
 
   it('collecting gives back the room for young objects', () => {

@@ -2,7 +2,7 @@
 // One peer is driven by hand; what it answers is asserted. It starts no cluster.
 import { strict as assert } from 'node:assert'
 import { lateEaseMs, lateMostTimes } from '../../../protocol/base/lateness.ts'
-import { damagedSilentMs, electionMaxMs, electionMinMs, leaderAloneMs, lostLeaderSpreadMs } from '../../../protocol/consensus/limits.ts'
+import { damagedSilentMs, electionMaxMs, electionMinMs, leaderAloneMs, lostLeaderSpreadMs, restingHeartbeatMs } from '../../../protocol/consensus/limits.ts'
 import { accept, append, drain, entry, hand, lead, stall, step, take, tick } from './hand.ts'
 
 describe('protocol / consensus / election', () => {
@@ -235,9 +235,9 @@ describe('protocol / consensus / election', () => {
 
   it('a leader waits longer for answers that are late again and again', () => {
     const h = lead()
-    // Answers come 800 ms after what they answer.
+    // Answers come twice as late as is usual.
     for (let i = 0; i < 6; i++) {
-      tick(h, 800)
+      tick(h, 2 * restingHeartbeatMs)
       accept(h, 'b', 1, 1 + 4 * i)
     }
     tick(h, 1500)
