@@ -30,6 +30,9 @@ export const affinityClients = 65_536
 export const affinitySeenSeconds = 604_800
 /** A peer that holds load balancer addresses says so again this often: who heard another one last learns it by then. */
 export const announceEveryMs = 5_000
+/** It does so this many times after a change, in which peers may have disagreed, and then once in so many such times. */
+export const announcementsAfterChange = 6
+export const restingAnnouncementTurns = 12
 /** Bytes of a request's line and headers through Ingress; more are answered 431. */
 export const ingressHeaderBytes = 32_768
 /** A client has so long for the headers of a request. */

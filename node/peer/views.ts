@@ -42,17 +42,19 @@ export class Members implements MembershipView {
   }
 
   seen(members: readonly Member[]): void {
+    // A peer never sees itself suspected. That it had to refute is its only sign that others may have acted on that.
+    const hasRefuted = members.some(({ peer, incarnation }) => incarnation > (this.#soft.get(peer)?.incarnation ?? incarnation))
     for (const member of members) this.#soft.set(member.peer, member)
-    this.#rebuild()
+    this.#rebuild(hasRefuted)
   }
 
-  #rebuild(): void {
+  #rebuild(isNews = false): void {
     const before = JSON.stringify(this.#views)
     this.#views = this.#records.map(({ peer, name }) => {
       const soft = this.#soft.get(peer)
       return { name, peerId: peer, state: soft?.state ?? 'alive', sinceMs: soft?.sinceMs ?? 0 }
     })
-    if (JSON.stringify(this.#views) !== before) this.#listeners.call()
+    if (isNews || JSON.stringify(this.#views) !== before) this.#listeners.call()
   }
 }
 

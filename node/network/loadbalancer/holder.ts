@@ -20,6 +20,7 @@ import { announceEveryMs, retryDelayMs } from '../limits.ts'
 import { balancerAddresses } from '../metrics.ts'
 import { announce } from './announcing.ts'
 import { heldAddresses } from './ranking.ts'
+import { Reminders } from './reminders.ts'
 
 export interface HolderDeps {
   readonly informers: Informers
@@ -53,6 +54,7 @@ export class AddressHolder {
   /** What is on the interface, as it was last looked at; undefined before. */
   #held: Set<string> | undefined
   #announce = false
+  readonly #reminders = new Reminders()
   /** Why the interface did not announce by itself the last time, if it did not. */
   #refusal: string | undefined
   #timer: Timer | undefined
@@ -81,7 +83,10 @@ export class AddressHolder {
     // Without the pools it could not tell which addresses its former life has left on the interface.
     await informers.whenSynced()
     if (this.#stopped) return
-    const changed = (): void => this.#syncing.changed()
+    const changed = (): void => {
+      this.#reminders.changed()
+      this.#syncing.changed()
+    }
     this.#endings.push(
       ...followed.map((informer) => informer.onChange(changed)),
       membership.onChange(() => {
@@ -92,6 +97,7 @@ export class AddressHolder {
     )
     this.#syncing.changed()
     this.#timer = every(this.#deps.clock, announceEveryMs, () => {
+      if (!this.#reminders.isDue() && this.#isAllThere()) return
       this.#announce = true
       this.#syncing.changed()
     })
@@ -105,6 +111,14 @@ export class AddressHolder {
     await this.#syncing.stop()
     for (const address of this.#held ?? []) await runCommand('ip', ['addr', 'del', single(address)[0] ?? '', 'dev', this.#options.outside])
     this.#held = undefined
+  }
+
+  /** Whether the interface is known to have all that was put there. */
+  #isAllThere(): boolean {
+    if (this.#held === undefined) return false
+    if (this.#held.size === 0) return true
+    const known = interfacesNow()[this.#options.outside] ?? []
+    return [...this.#held].every((held) => known.some(({ address }) => address === held))
   }
 
   async #sync(): Promise<void> {
@@ -123,6 +137,7 @@ export class AddressHolder {
       if (held.has(address)) continue
       await ip('addr', 'replace', ...single(address), 'dev', outside)
       held.add(address)
+      this.#reminders.changed()
       this.#announce = true
       this.#deps.logger.info('this peer answers for a load balancer address', { address })
     }

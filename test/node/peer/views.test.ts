@@ -22,6 +22,16 @@ describe('peer / views', () => {
     assert.equal(changes, 2)
   })
 
+  it('tell of a refutation, of which this peer sees nothing else if it is its own', () => {
+    const members = new Members()
+    members.agreed([record('ant')])
+    members.seen([seen('ant', 'alive')])
+    let changes = 0
+    members.onChange(() => { changes++ })
+    for (let again = 0; again < 2; again++) members.seen([{ ...seen('ant', 'alive'), incarnation: 1 }])
+    assert.equal(changes, 1)
+  })
+
   it('hold a work from gain to loss, and report progress of held ones', () => {
     const works = new Works('id-ant')
     works.changed([{ work: 'scheduler', peer: 'id-ant', epoch: 4 }, { work: 'controllers', peer: 'id-bee', epoch: 2 }])
