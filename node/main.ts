@@ -7,5 +7,7 @@ import { linkedStart } from './platform/linked-program.ts'
 // The launcher says why V8 is started without protection keys, which it takes at its start or never. As long as any such flag is not as
 // usual, V8 refuses the compiled code of Node's own modules, and each thread compiles them: a tenth of a daemon's start.
 setFlagsFromString('--memory-protection-keys')
+// The launcher's room for young objects is for this thread, which has it now. It would overrule what each other thread asks for.
+setFlagsFromString('--max-semi-space-size=0')
 
 await import(linkedStart(join(import.meta.dirname, '..'), process.argv[2] === 'daemon') ?? './start.ts')

@@ -15,6 +15,7 @@ import type { Gateway } from '../../objects/gateway/types.ts'
 import { hostClaims, ownCertificates } from '../../objects/hosts/all-claims.ts'
 import { isOwnIngress } from '../../objects/services/ingress-class.ts'
 import { nodesByAddress, zoneOf } from '../../objects/node-address.ts'
+import { youngRoom } from '../../platform/young-room.ts'
 import { ingressesTold, ingressRetryMs } from '../limits.ts'
 import { gatewayParts } from './gateway-model.ts'
 import { routeTable } from './model.ts'
@@ -113,7 +114,7 @@ export class Ingress {
 
   #begin(table: RouteTable): void {
     const { logger } = this.#deps
-    const worker = new Worker(new URL('worker.ts', import.meta.url), { name: 'ingress', workerData: this.#ports })
+    const worker = new Worker(new URL('worker.ts', import.meta.url), { name: 'ingress', workerData: this.#ports, resourceLimits: youngRoom(8) })
     this.#worker = worker
     this.#sent = JSON.stringify(table)
     worker.postMessage(table)

@@ -11,7 +11,7 @@ describe('platform / heap growth', () => {
     equal(heapGrowth(200 * 1024 * 1024, 0.01), 30)
   })
 
-  it('a burst is over once, after a minute of rest', () => {
+  it('a burst is over once, after half a minute of rest', () => {
     const bursts = new Bursts()
     const over = [0, 0.5, 0, 0.3, ...Array(14).fill(0.01)].map((utilization) => bursts.isOver(utilization))
     deepEqual(over.flatMap((isOver, look) => (isOver ? [look] : [])), [6])
