@@ -1,6 +1,6 @@
 // How long a peer may sleep between two ticks of the engine's clock. While all is well a tick finds nothing to do, and waking
 // a thread costs more than the tick. So it ticks when the next heartbeat is due or membership has something to do, until there is
-// something else whose timers are short: a start, a vote, a leader that is late, a voter that is missed. Messages bring
+// something else whose timers are short: a start, a vote, a leader that is late or lost. Messages bring
 // the engine the time with them in any case. It judges nobody.
 import type { BootMs } from '../base/ids.ts'
 import type { Message } from '../message/message.ts'
