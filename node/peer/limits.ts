@@ -36,12 +36,13 @@ export const loadFatalMs = 5 * 60_000
 /** The main thread is looked after this often: each look asks the kernel. */
 export const pulseMs = 400
 
-/** How often the engine's status is written down for the main thread, which hears at once of another leader or role; while all is well, and otherwise. */
-export const quietStatusMs = 1_000
+/** How often the engine's status is written down for the main thread at most. It hears at once of another leader or role. */
 export const statusMs = 100
+/** How often while all is well, and neither the lease nor the log has moved. */
+export const quietStatusMs = 3_000
 
 /** One look counts at most this much towards the silence, so that a paused process is not taken for a hung thread. */
-export const beatStepMs = 800
+export const beatStepMs = 1_000
 
 /** Messages waiting for one peer. The oldest are dropped beyond either; Raft and SWIM repeat what matters. */
 export const laneMaxFrames = 4_096

@@ -13,24 +13,26 @@ export const lateEaseMs = 7000
 /** The longest delay of late, as a factor. */
 export class Lateness {
   readonly #usualMs: number
+  readonly #mostTimes: number
   #times = 1
   #notedMs: BootMs = 0
 
   /** Delays up to `usualMs` are nothing special. */
-  constructor(usualMs: number) {
+  constructor(usualMs: number, mostTimes = lateMostTimes) {
     assert(usualMs > 0, 'answers take time')
     this.#usualMs = usualMs
+    this.#mostTimes = mostTimes
   }
 
   /** Somebody who lives was heard only after so long. */
   note(delayMs: number, nowMs: BootMs): void {
-    const times = Math.min(lateMostTimes, delayMs / this.#usualMs)
+    const times = Math.min(this.#mostTimes, delayMs / this.#usualMs)
     if (times <= this.times(nowMs)) return
     this.#times = times
     this.#notedMs = nowMs
   }
 
-  /** How many times longer than usual to wait: 1 to `lateMostTimes`. */
+  /** How many times longer than usual to wait: from 1 to the most that it was made with. */
   times(nowMs: BootMs): number {
     return Math.max(1, this.#times - (nowMs - this.#notedMs) / lateEaseMs)
   }

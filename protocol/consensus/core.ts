@@ -4,7 +4,7 @@
 import { assert } from '../base/assert.ts'
 import { Lateness } from '../base/lateness.ts'
 import { ConfigurationHistory } from './configuration.ts'
-import { electionMaxMs, electionMinMs, lateTickMs, missedMostMs, usualDelayMs } from './limits.ts'
+import { electionMaxMs, electionMinMs, lateTickMs, missedMostMs, patienceMost, usualDelayMs } from './limits.ts'
 import { entryBytes, RaftLog } from './log.ts'
 import { ReadQueue } from './reads.ts'
 import type { BootMs, LogIndex, PeerId, Term, WallMs } from '../base/ids.ts'
@@ -38,7 +38,7 @@ export class RaftCore {
   readMs: BootMs = 0
   /** How long this peer stood still while its election timer ran; the leader may have done so as well. */
   missedMs = 0
-  readonly lateness = new Lateness(usualDelayMs)
+  readonly lateness = new Lateness(usualDelayMs, patienceMost)
   wallMs: WallMs = 0
   term: Term
   vote: PeerId | undefined

@@ -1,11 +1,11 @@
 // The times and bounds of consensus in one place. Times follow the table of times: writes go on 2 s after a leader was
-// killed and 3.5 s after it fell silent, so an election must begin within a second and rarely need a second round.
+// killed and 3.5 s after it fell silent, so an election must begin after about a second and rarely need a second round.
 
 /** The leader shows itself this often while a follower lacks something. Shorter: more traffic; longer: what was lost is sent again later. */
 export const heartbeatMs = 200
 
 /** It does so this often while all of them have everything. Shorter: idle peers are woken more often; longer: later elections. */
-export const restingHeartbeatMs = 500
+export const restingHeartbeatMs = 700
 
 /**
  * From one heartbeat to the next the time grows by this factor at most: a follower of an earlier build expects one each 200 ms, and
@@ -20,13 +20,16 @@ export const restingGrowth = 1.5
 export const readHurryMs = 30
 
 /** A voter that heard its leader more recently than this grants no vote (Raft thesis, section 4.2.3). */
-export const electionMinMs = 700
+export const electionMinMs = 900
 
 /** Election timeouts are drawn from `electionMinMs` up to this. A leader that heard no majority for so long steps down. */
-export const electionMaxMs = 1100
+export const electionMaxMs = 1200
 
 /** Heartbeats and their answers that come within this time are not late; both times above grow with those that are (Lateness). */
 export const usualDelayMs = restingHeartbeatMs + 50
+
+/** They grow to so many times their length at most. More: writes stand still for over 3.5 s if a leader hangs just after a busy time. */
+export const patienceMost = 3
 
 /** A tick that comes so long after the last one is late: this peer stood still between, and gives the leader that time again. */
 export const lateTickMs = 60
@@ -36,7 +39,7 @@ export const missedMostMs = 2000
 
 /**
  * A leader that heard no majority for so long steps down, however late everybody is and though it stood still itself. Above
- * `lateMostTimes` times `electionMaxMs`; a peer that may have forgotten its vote waits for it.
+ * `patienceMost` times `electionMaxMs`; a peer that may have forgotten its vote waits for it.
  */
 export const leaderAloneMs = 5000
 

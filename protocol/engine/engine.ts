@@ -200,7 +200,7 @@ class Engine implements PeerEngine {
   }
 
   sleep(nowMs: BootMs): number {
-    return this.#pace.sleeps(nowMs, Math.min(this.#roster.membership.dueMs(this.#raft.isLeader), this.#raft.heartbeatDueMs))
+    return this.#pace.sleeps(nowMs, Math.min(this.#roster.membership.dueMs(), this.#raft.heartbeatDueMs))
   }
 
   #catchUpAsked = false

@@ -6,7 +6,7 @@ import { restingHeartbeatMs } from '../consensus/limits.ts'
 export const tickMs = 20
 
 /** How often it ticks at least while all is well. Larger: what has no timer of its own, such as a change of voters, waits for longer. */
-export const quietTickMs = 700
+export const quietTickMs = 900
 
 /** Whoever wakes so much later than it wanted stood still, and nobody knows since when: what came meanwhile waits to be read. */
 export const stoodStillMs = 400

@@ -17,10 +17,10 @@ export const neighbourTurnMs = 900
 export const suspectNeighbours = 16
 
 /**
- * Who answered something else spares its probes for so long: a leader's followers answer its heartbeats, at rest each 500 ms. When it
+ * Who answered something else spares its probes for so long: a leader's followers answer its heartbeats, at rest each 700 ms. When it
  * is over, a question has been without an answer for so long that helpers are asked at once.
  */
-export const answerHoldsMs = 650
+export const answerHoldsMs = 850
 
 /** Each peer asks one after the other of all this often, whoever else watches them, and says where it is: so lost rumours and hints heal. */
 export const roundsMs = 5_000

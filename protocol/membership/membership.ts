@@ -355,9 +355,9 @@ class Membership implements MembershipMachine {
     this.#prober.nudge(record.peer)
   }
 
-  dueMs(asksAgain = false): BootMs {
+  dueMs(): BootMs {
     if (!this.#news.isEmpty) return 0
-    let dueMs = Math.min(this.#prober.dueMs(), this.#probesInTurn ? this.#turnDueMs(asksAgain) : Number.POSITIVE_INFINITY)
+    let dueMs = Math.min(this.#prober.dueMs(), this.#probesInTurn ? this.#turnDueMs() : Number.POSITIVE_INFINITY)
     for (const { suspicion } of this.#table.suspects()) {
       if (suspicion === undefined) continue
       dueMs = Math.min(dueMs, suspicionEndsMs(suspicion, this.#othersBeside(), this.#health.patience(this.#lastTickMs ?? 0)))
@@ -367,12 +367,12 @@ class Membership implements MembershipMachine {
   }
 
   /** When `#probeNext` has something to do that cannot wait. */
-  #turnDueMs(asksAgain: boolean): BootMs {
+  #turnDueMs(): BootMs {
     let dueMs = this.#hearsay.dueMs()
     // A suspect is probed in turn, also by those that probed nobody before.
     if (this.#isProbing || this.#table.suspects().length > 0) dueMs = Math.min(dueMs, this.#nextProbeMs)
     if (this.#absent.size > 0) dueMs = Math.min(dueMs, this.#nextDeadMs)
-    if (!asksAgain) for (const atMs of this.#answeredMs.values()) dueMs = Math.min(dueMs, atMs + answerHoldsMs)
+    for (const atMs of this.#answeredMs.values()) dueMs = Math.min(dueMs, atMs + answerHoldsMs)
     return dueMs
   }
 

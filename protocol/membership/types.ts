@@ -53,11 +53,8 @@ export interface MembershipMachine {
   step(from: PeerId, message: MembershipMessage, nowMs: BootMs): void
   /** `watched`: peers that somebody else asks all the time, and who would say if one of them was silent. */
   tick(nowMs: BootMs, restedMs?: number, watched?: ReadonlySet<PeerId>): void
-  /**
-   * When a tick has something to do, if nothing happens until then: a probe, news to tell, or the end of a wait. `asksAgain`: the caller
-   * leads, and a missing answer is noticed with its next heartbeat. A timer for each answer would wake it twice as often.
-   */
-  dueMs(asksAgain?: boolean): BootMs
+  /** When a tick has something to do, if nothing happens until then: a probe, news to tell, or the end of a wait. */
+  dueMs(): BootMs
   /** A peer answered something else than a ping, or shows itself as often as others would answer. */
   answered(peer: PeerId, nowMs: BootMs): void
   /** The transport has no connection any more: probe at once instead of waiting for this peer's turn. */

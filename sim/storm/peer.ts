@@ -3,8 +3,7 @@
 import { assert } from '../../protocol/base/assert.ts'
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { Random } from '../../protocol/base/random.ts'
-import { lateMostTimes } from '../../protocol/base/lateness.ts'
-import { electionMaxMs, missedMostMs } from '../../protocol/consensus/limits.ts'
+import { electionMaxMs, missedMostMs, patienceMost } from '../../protocol/consensus/limits.ts'
 import { Raft } from '../../protocol/consensus/raft.ts'
 import { mergeSaves } from '../../protocol/consensus/saves.ts'
 import type { LogSave, Outgoing, RaftReady, ReadResult } from '../../protocol/consensus/types.ts'
@@ -16,7 +15,7 @@ import type { Watcher } from '../watcher.ts'
 export const maxTurns = 200
 
 /** Who hears nothing for so long waits no more, whatever it knows of delays and though it stood still itself. */
-const doubtMs = lateMostTimes * electionMaxMs + missedMostMs + 100
+const doubtMs = patienceMost * electionMaxMs + missedMostMs + 100
 
 interface PendingSave {
   readonly save: LogSave

@@ -98,6 +98,7 @@ export class Core {
   /** Until when this peer may wait for its first connections before it announces itself; undefined once it has. */
   #arrivesByMs: number | undefined
   #told = ''
+  #written = { gist: '', atMs: 0 }
   #starting: Promise<void> | undefined
 
   constructor(deps: CoreDeps, options: CoreOptions, link: Link<Report, Order>) {
@@ -313,9 +314,9 @@ export class Core {
     running.lanes.tick()
     this.#arrive(running, nowMs)
     this.#fetchMissing(running)
-    if (!this.#isDue('status', isQuiet ? quietStatusMs : statusMs, nowMs)) return
+    if (!this.#isDue('status', statusMs, nowMs)) return
     const status = running.driver.status()
-    this.#tellStatus(running, status)
+    if (this.#isNews(status, isQuiet, nowMs)) this.#tellStatus(running, status)
     if (this.#isDue('probe', mirrorProbeMs, nowMs)) this.#probe(running, status)
     if (this.#isDue('call', callMs, nowMs)) running.finding.turn(!status.quorum)
   }
@@ -358,6 +359,14 @@ export class Core {
   /** A mirror that heard of no leader for a while asks for one: the leader does not know that somebody waits for it. */
   #probe(running: Running, { role, quorum }: EngineStatus): void {
     if (role === 'mirror' && !quorum) running.driver.read(probeContext)
+  }
+
+  /** To write a status and to read it costs two idle threads more than to make it. */
+  #isNews({ quorum, leader, role, term, leaseUntilMs, commit, applied }: EngineStatus, isQuiet: boolean, nowMs: number): boolean {
+    const gist = `${quorum} ${leader} ${role} ${term} ${leaseUntilMs} ${commit} ${applied}`
+    if (isQuiet && gist === this.#written.gist && nowMs - this.#written.atMs < quietStatusMs) return false
+    this.#written = { gist, atMs: nowMs }
+    return true
   }
 
   /** Tells the main thread at once when what it decides by has changed; the rest it reads when it is awake. */

@@ -1,8 +1,8 @@
 // Elections by the paper: each test cites the rule of Ongaro's thesis that it holds the machine to.
 // One peer is driven by hand; what it answers is asserted. It starts no cluster.
 import { strict as assert } from 'node:assert'
-import { lateEaseMs, lateMostTimes } from '../../../protocol/base/lateness.ts'
-import { damagedSilentMs, electionMaxMs, electionMinMs, leaderAloneMs, lostLeaderSpreadMs, restingHeartbeatMs } from '../../../protocol/consensus/limits.ts'
+import { lateEaseMs } from '../../../protocol/base/lateness.ts'
+import { damagedSilentMs, electionMaxMs, electionMinMs, leaderAloneMs, lostLeaderSpreadMs, patienceMost } from '../../../protocol/consensus/limits.ts'
 import { accept, append, drain, entry, hand, lead, stall, step, take, tick } from './hand.ts'
 
 describe('protocol / consensus / election', () => {
@@ -207,7 +207,7 @@ describe('protocol / consensus / election', () => {
     accept(long, 'b', 1, 1)
     stall(long, leaderAloneMs + 100)
     assert.equal(long.raft.isLeader, false)
-    assert.ok(damagedSilentMs > leaderAloneMs && leaderAloneMs > lateMostTimes * electionMaxMs)
+    assert.ok(damagedSilentMs > leaderAloneMs && leaderAloneMs > patienceMost * electionMaxMs)
   })
 
   it('waits longer for a leader that is late again and again, and no longer once it is quick', () => {
@@ -227,22 +227,22 @@ describe('protocol / consensus / election', () => {
     for (const everyMs of [200, 440, 880]) hear(everyMs, 2000)
     assert.deepEqual(take(h, 'preVote'), [])
     const lateMs = silentFor()
-    assert.ok(lateMs >= 880 * 1.5 && lateMs <= lateMostTimes * electionMaxMs + 40, String(lateMs))
-    hear(200, lateMostTimes * lateEaseMs)
+    assert.ok(lateMs >= 880 * 1.5 && lateMs <= patienceMost * electionMaxMs + 40, String(lateMs))
+    hear(200, patienceMost * lateEaseMs)
     const quickMs = silentFor()
     assert.ok(quickMs >= electionMinMs && quickMs <= electionMaxMs + 40, String(quickMs))
   })
 
   it('a leader waits longer for answers that are late again and again', () => {
     const h = lead()
-    // Answers come twice as late as is usual.
+    // Answers come as late as they may without a step down.
     for (let i = 0; i < 6; i++) {
-      tick(h, 2 * restingHeartbeatMs)
+      tick(h, electionMaxMs - 100)
       accept(h, 'b', 1, 1 + 4 * i)
     }
     tick(h, 1500)
     assert.equal(h.raft.isLeader, true)
-    tick(h, lateMostTimes * electionMaxMs)
+    tick(h, patienceMost * electionMaxMs)
     assert.equal(h.raft.isLeader, false)
   })
 

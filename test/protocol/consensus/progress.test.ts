@@ -1,6 +1,6 @@
 // One follower's row: what may be on its way, and how it moves between probing, replicating and waiting for a snapshot.
 import { strict as assert } from 'node:assert'
-import { maxInflightBytes, maxInflightMessages } from '../../../protocol/consensus/limits.ts'
+import { electionMaxMs, maxInflightBytes, maxInflightMessages } from '../../../protocol/consensus/limits.ts'
 import { Progress } from '../../../protocol/consensus/progress.ts'
 
 describe('protocol / consensus / progress', () => {
@@ -52,7 +52,7 @@ describe('protocol / consensus / progress', () => {
     assert.equal(after(20, 0, 5), false, 'it has everything to catch up with')
     assert.equal(after(40, 5, 8), true)
     assert.equal(after(900, 7, 20), true)
-    assert.equal(after(1200, 7, 30), false, 'entry 8 takes too long')
+    assert.equal(after(electionMaxMs + 100, 7, 30), false, 'entry 8 takes too long')
     assert.equal(after(9000, 29, 40), false, 'so did the round that ends here')
     assert.equal(after(9020, 40, 41), true)
   })

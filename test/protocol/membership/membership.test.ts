@@ -2,7 +2,7 @@
 // partition, leaving. Times are those of the design; SWIM and Lifeguard are cited where a rule is theirs.
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../protocol/base/random.ts'
-import { suspicionMinMs } from '../../../protocol/membership/limits.ts'
+import { answerHoldsMs, indirectTimeoutMs, suspicionMinMs } from '../../../protocol/membership/limits.ts'
 import { createMembership, probePeriodMs } from '../../../protocol/membership/membership.ts'
 import type { MembershipMessage } from '../../../protocol/message/membership.ts'
 import { percentile, Swarm } from './swarm.ts'
@@ -323,7 +323,7 @@ describe('protocol / membership / coming and going', () => {
       beats(8)
       delays.push((swarm.changes.find((change) => change.seenBy === 'p0' && change.peer === 'p1' && change.state === 'suspect')?.at ?? Infinity) - startMs)
     }
-    assert.ok(Math.max(...delays) <= 850, `suspected after ${Math.max(...delays)} ms`)
+    assert.ok(Math.max(...delays) <= answerHoldsMs + indirectTimeoutMs, `suspected after ${Math.max(...delays)} ms`)
   })
   it('who is watched by somebody else - is asked seldom, and as often as ever while it is suspected', () => {
     const machine = createMembership({ self: 'a' }, seededRandom(3))
