@@ -25,9 +25,9 @@ const shellInputMaxChars = 16_384
 
 let shells: StandingShells | undefined
 
-/** From now on small shells start this process's programs. Answers what ends that; a process does it once, while it is small. */
-export function keepShells(): () => void {
-  const own = new StandingShells(firstShells)
+/** From now on small shells start this thread's programs. Answers what ends that; a thread does it once, while the process is small. */
+export function keepShells(count = firstShells): () => void {
+  const own = new StandingShells(count)
   shells = own
   return () => {
     shells = undefined

@@ -6,6 +6,7 @@ import { createEngine } from '../../../protocol/engine/engine.ts'
 import { createGuestEngine } from '../../../protocol/engine/guest.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { endWithWords } from '../../platform/last-words.ts'
+import { keepShells } from '../../platform/processes.ts'
 import { mainThreadWait } from '../../platform/processor-wait.ts'
 import { settle } from '../../platform/settling.ts'
 import { atEndOfTurn } from '../../platform/turn.ts'
@@ -39,6 +40,8 @@ async function run(options: CoreOptions, logWriter: Worker): Promise<void> {
     },
   }, options, link)
   await core.start()
+  // This thread has `ip` look for cables once a minute. To start it itself would stop all threads each time.
+  keepShells(1)
   settle()
 }
 
