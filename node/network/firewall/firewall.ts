@@ -1,12 +1,13 @@
 // Lets Pods' packets through what other programs on the machine drop: ufw, firewalld, Docker, an administrator's own nftables.conf,
 // and the older iptables, whose rules nft does not see. They begin anew whenever they like, so this looks again and again. What the
 // network between the machines needs is not opened here: which ports a machine shows to others is its owner's decision.
-import { readFile } from 'node:fs/promises'
+import { readFileSync } from 'node:fs'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Family } from '../../objects/services/ip-families.ts'
 import { expecting } from '../../platform/failures.ts'
 import { runCommand } from '../../platform/processes.ts'
+import type { CommandResult } from '../../platform/standing-shells.ts'
 import { commandFailed } from '../errors.ts'
 import { commandTimeoutMs } from '../limits.ts'
 import { transact } from '../nft.ts'
@@ -27,6 +28,18 @@ const told: { readonly [hook in Hook]: string } = {
 const legacyPrograms: { readonly [family in Family]: string } = { IPv4: 'iptables-legacy', IPv6: 'ip6tables-legacy' }
 const legacyTables: { readonly [family in Family]: string } = { IPv4: '/proc/net/ip_tables_names', IPv6: '/proc/net/ip6_tables_names' }
 
+/** The kernel has these names at hand, so no other thread is woken to read them. */
+function legacyTablesOf(family: Family): readonly string[] {
+  try {
+    return readFileSync(legacyTables[family], 'utf8').split('\n')
+  } catch (error) {
+    return expecting(['ENOENT', 'EACCES'], [])(error)
+  }
+}
+
+/** All tables of nftables with their chains, without rules. */
+export const listChains = (): Promise<CommandResult> => runCommand('nft', ['list', 'chains'], { timeoutMs: commandTimeoutMs })
+
 export class Firewall {
   readonly #podNetworks: readonly string[]
   readonly #wanted: readonly Opening[]
@@ -45,15 +58,15 @@ export class Firewall {
     return this.#obstacles
   }
 
-  /** Opens what has been closed since the last time; once, though several ask at a time. */
-  open(): Promise<void> {
-    this.#opening ??= this.#open().finally(() => { this.#opening = undefined })
+  /** Opens what has been closed since the last time; once, though several ask at a time. `listed`: what `listChains` has just said. */
+  open(listed?: string): Promise<void> {
+    this.#opening ??= this.#open(listed).finally(() => { this.#opening = undefined })
     return this.#opening
   }
 
-  async #open(): Promise<void> {
+  async #open(listed: string | undefined): Promise<void> {
     const found: Obstacle[] = []
-    for (const { chain, hook, missing, act } of [...await this.#closed(), ...await this.#closedLegacy()]) {
+    for (const { chain, hook, missing, act } of [...await this.#closed(listed ?? (await listChains()).stdout), ...await this.#closedLegacy()]) {
       if (missing.length === 0) continue
       try {
         if (await act()) this.#logger.info(told[hook], { chain })
@@ -66,8 +79,8 @@ export class Firewall {
     this.#obstacles = found
   }
 
-  async #closed(): Promise<readonly Closed[]> {
-    const chains = foreignChains((await runCommand('nft', ['list', 'chains'], { timeoutMs: commandTimeoutMs })).stdout)
+  async #closed(listed: string): Promise<readonly Closed[]> {
+    const chains = foreignChains(listed)
     const closed: Closed[] = []
     for (const chain of chains) {
       const { status, stdout } = await runCommand('nft', ['list', 'chain', chain.family, chain.table, chain.name], { timeoutMs: commandTimeoutMs })
@@ -102,8 +115,7 @@ export class Firewall {
   async #closedLegacy(): Promise<readonly Closed[]> {
     const closed: Closed[] = []
     for (const family of new Set(this.#wanted.map((opening) => opening.family))) {
-      const tables = await readFile(legacyTables[family], 'utf8').catch(expecting(['ENOENT', 'EACCES'], ''))
-      if (!tables.split('\n').includes('filter')) continue
+      if (!legacyTablesOf(family).includes('filter')) continue
       const program = legacyPrograms[family]
       for (const [hook, chain] of [['input', 'INPUT'], ['forward', 'FORWARD']] as const) {
         const wanted = this.#wanted.filter((opening) => opening.family === family && opening.hook === hook)

@@ -5,9 +5,8 @@
 import type { Logger } from '../../base/logger.ts'
 import type { Family } from '../../objects/services/ip-families.ts'
 import { Dialogue } from '../../platform/dialogue.ts'
-import { runCommand } from '../../platform/processes.ts'
 import { changesPerSession, commandTimeoutMs, lineTransactionMaxChars } from '../limits.ts'
-import { Firewall, type Obstacle } from '../firewall/firewall.ts'
+import { Firewall, listChains, type Obstacle } from '../firewall/firewall.ts'
 import { nftRefused, transact } from '../nft.ts'
 import { routeBridged } from '../overlay/bridged.ts'
 import { Frontends } from './frontends.ts'
@@ -100,11 +99,11 @@ export class NftDriver {
    */
   async isIntact(): Promise<boolean> {
     if (this.#inForce === undefined) return true
-    const { status, stdout } = await runCommand('nft', ['list', 'tables'], { timeoutMs: commandTimeoutMs })
+    const { status, stdout } = await listChains()
     const tables = new Set(stdout.split('\n'))
-    this.#isGone = status === 0 && !this.#contexts.every(({ family }) => tables.has(`table ${tableOf(family)}`))
+    this.#isGone = status === 0 && !this.#contexts.every(({ family }) => tables.has(`table ${tableOf(family)} {`))
     if (this.#isGone) this.#logger.warn('somebody removed the rules; loading all of them')
-    else await this.#firewall.open()
+    else await this.#firewall.open(stdout)
     return !this.#isGone
   }
 
