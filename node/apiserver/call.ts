@@ -35,6 +35,8 @@ export interface Call {
   /** As sent; only who repeats the request elsewhere looks at them. */
   readonly headers?: IncomingHttpHeaders
   readonly signal: AbortSignal
+  /** It comes from this daemon, over no connection that could break. */
+  readonly isInProcess?: boolean
   readonly fence?: Fence | undefined
 }
 

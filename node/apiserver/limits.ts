@@ -41,7 +41,7 @@ export const maxWriteAttempts = 8
 export const maxNameAttempts = 8
 /** Shortest life of a watch without timeoutSeconds; its real life is up to twice that, so that clients don't return at once. */
 export const watchLifeMs = 30 * 60_000
-/** A watch with bookmarks hears of progress at least this often. */
+/** A client's watch with bookmarks hears of progress at least this often. */
 export const bookmarkIntervalMs = 60_000
 /** A watch with a timeout gets its last bookmark this long before its end. */
 export const lastBookmarkMs = 2_000

@@ -91,9 +91,13 @@ export function afterAbout(clock: Clock, delayMs: number, run: () => void): Time
   return meeting.after(delayMs, run)
 }
 
+/** For what is done again and again: a pause of whole seconds ends at the beginning of one, with all others; any other is kept to. */
+export const afterPause = (clock: Clock, pauseMs: number, run: () => void): Timer =>
+  (pauseMs % meetEveryMs === 0 ? afterAbout(clock, pauseMs, run) : clock.after(pauseMs, run))
+
 /** Calls `run` every `intervalMs`, the first time after about as long, until it is called off. Whole seconds meet at their beginning. */
 export function every(clock: Clock, intervalMs: number, run: () => void): Timer {
-  const next = (): Timer => (intervalMs % meetEveryMs === 0 ? afterAbout(clock, intervalMs, turn) : clock.after(intervalMs, turn))
+  const next = (): Timer => afterPause(clock, intervalMs, turn)
   const turn = (): void => {
     // Armed before the run, which may call it off.
     timer = next()

@@ -1,7 +1,10 @@
 // A keyed work queue, the heart of every control loop: a key that is added twice before it runs runs once, a key that is
 // added while it runs runs again afterwards, and never two runs of one key at a time. A failure waits longer each time.
 // It is the shape of client-go's workqueue, driven by an injected clock. It does not know what a key means.
-import type { Clock, Timer } from './clock.ts'
+import { afterPause, type Clock, type Timer } from './clock.ts'
+
+/** From this delay on, half a second more or less does not matter, and keys that are looked at regularly wake the thread together. */
+const longDelayMs = 5_000
 
 /** What a run of a key asks for. */
 export interface WorkResult {
@@ -97,10 +100,11 @@ export class WorkQueue {
     const earlier = this.#delayed.get(key)
     if (earlier !== undefined && earlier.atMs <= atMs) return
     earlier?.timer.cancel()
-    const timer = this.#deps.clock.after(delayMs, () => {
+    const due = (): void => {
       this.#delayed.delete(key)
       this.add(key)
-    })
+    }
+    const timer = delayMs < longDelayMs ? this.#deps.clock.after(delayMs, due) : afterPause(this.#deps.clock, delayMs, due)
     this.#delayed.set(key, { atMs, timer })
   }
 

@@ -1,7 +1,7 @@
 // Notices that this machine has got another address while the daemon runs: another network, another lease. Certificates, the Node,
 // the overlay and what others dial all say the old one, so the daemon ends and its supervisor starts it with the new one; Pods run
 // on meanwhile. A machine that is in no network waits for one.
-import type { Clock, Timer } from '../base/clock.ts'
+import { afterAbout, type Clock, type Timer } from '../base/clock.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
 import { addressCheckMs } from './limits.ts'
@@ -27,7 +27,7 @@ export class AddressWatch implements Startable {
   }
 
   start(): Promise<void> {
-    this.#timer = this.#deps.clock.after(addressCheckMs, () => this.#look())
+    this.#timer = afterAbout(this.#deps.clock, addressCheckMs, () => this.#look())
     return Promise.resolve()
   }
 

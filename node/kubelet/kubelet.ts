@@ -439,7 +439,7 @@ class NodeKubelet implements Kubelet {
     await this.#tidy('unused images', () => this.#imageRemoval.look())
     await this.#tidy('what Pods write', () => this.#evictor.look())
     await this.#tidy('folders of Pods that are gone', () => this.#removeLeftFolders())
-    await this.#tidy('logs', () => rotateLogs(this.#options.podLogDirectory, this.#deps.runtime))
+    if (!this.#relist.isEmpty) await this.#tidy('logs', () => rotateLogs(this.#options.podLogDirectory, this.#deps.runtime))
     await this.#tidy('the observed version', () => this.#saveObservedVersion())
     if (!this.#stopped) this.#timer = afterAbout(this.#deps.clock, logCheckMs, () => void this.#housekeep())
   }

@@ -49,7 +49,7 @@ export const volumeRoomPatienceMs = 1_000
 /** How often the runtime is listed when nothing changes. */
 export const relistBaseMs = 1_000
 /** How often where it has nothing and no Pod is wanted: only this kubelet would start one. */
-export const relistEmptyMs = 10_000
+export const relistEmptyMs = 30_000
 /** How often while a Pod is starting or ending, */
 export const relistBusyMs = 150
 /** and then the next listing waits so many times as long as one took, up to relistBaseMs. */

@@ -26,7 +26,7 @@ export function watchObjects(deps: Rest, call: Call, definition: ResourceDefinit
   const asked = readListOptions(query, definition)
   const options = name === '' ? asked : { ...asked, selection: { ...asked.selection, fields: fieldsOf(asked, name) } }
   const prefix = deps.storage.prefix(definition, namespace)
-  const watcher = new Watcher(deps, definition, options, prefix)
+  const watcher = new Watcher(deps, definition, options, prefix, bookmarksOf(call, options))
   return { kind: 'watch', definition, frames: watcher.frames(call.signal) }
 }
 
@@ -37,6 +37,14 @@ function fieldsOf({ selection: { fields } }: ListOptions, name: string): readonl
   return fields
 }
 
+type Bookmarks = 'none' | 'last' | 'regular'
+
+/** A bookmark tells where to go on. The hundred watches of the daemon itself cannot be cut off, so the one before their end is enough. */
+function bookmarksOf(call: Call, { bookmarks }: ListOptions): Bookmarks {
+  if (!bookmarks) return 'none'
+  return call.isInProcess === true ? 'last' : 'regular'
+}
+
 type Wake = { readonly kind: 'batch'; readonly batch: WatchBatch } | { readonly kind: 'bookmark' } | { readonly kind: 'end' }
 
 class Watcher {
@@ -44,15 +52,17 @@ class Watcher {
   readonly #definition: ResourceDefinition
   readonly #options: ListOptions
   readonly #prefix: string
+  readonly #bookmarks: Bookmarks
   readonly #matches: (stored: StoredValue) => boolean
   /** Selectors are held against objects as they are shown, which a webhook may have to say. */
   readonly #converts: boolean
 
-  constructor(deps: Rest, definition: ResourceDefinition, options: ListOptions, prefix: string) {
+  constructor(deps: Rest, definition: ResourceDefinition, options: ListOptions, prefix: string, bookmarks: Bookmarks) {
     this.#deps = deps
     this.#definition = definition
     this.#options = options
     this.#prefix = prefix
+    this.#bookmarks = bookmarks
     this.#matches = storedSelector(options.selection, definition, deps.storage)
     this.#converts = !selectsAll(options.selection) && definition.storedAs?.conversion !== undefined
   }
@@ -113,7 +123,7 @@ class Watcher {
   async *#follow(watch: StateWatch, from: number, signal: AbortSignal): AsyncGenerator<WatchFrame> {
     const end = new AbortController()
     const definitions = this.#untilUnserved(() => end.abort())
-    const alarm = new Alarm(this.#deps.clock, this.#lifeMs(), this.#options.bookmarks, AbortSignal.any([signal, end.signal]))
+    const alarm = new Alarm(this.#deps.clock, this.#lifeMs(), this.#bookmarks, AbortSignal.any([signal, end.signal]))
     let reached = from
     let pending: Promise<Wake> | undefined
     try {
@@ -196,12 +206,12 @@ class Alarm {
     this.#fire({ kind: 'end' })
   }
 
-  constructor(clock: Clock, lifeMs: number, bookmarks: boolean, signal: AbortSignal) {
+  constructor(clock: Clock, lifeMs: number, bookmarks: Bookmarks, signal: AbortSignal) {
     this.#clock = clock
     this.#signal = signal
     this.#timers.add(clock.after(lifeMs, () => this.#fire({ kind: 'end' })))
-    if (bookmarks && lifeMs > lastBookmarkMs) this.#timers.add(clock.after(lifeMs - lastBookmarkMs, () => this.#fire({ kind: 'bookmark' })))
-    if (bookmarks) this.#repeat()
+    if (bookmarks !== 'none' && lifeMs > lastBookmarkMs) this.#timers.add(clock.after(lifeMs - lastBookmarkMs, () => this.#fire({ kind: 'bookmark' })))
+    if (bookmarks === 'regular') this.#repeat()
     signal.addEventListener('abort', this.#onAbort)
     if (signal.aborted) this.#onAbort()
   }
@@ -229,7 +239,7 @@ class Alarm {
   }
 
   #repeat(): void {
-    // A daemon has a hundred watches of its own, which need not wake it one by one.
+    // Many watches need not wake the daemon one by one.
     const timer = afterAbout(this.#clock, bookmarkIntervalMs, () => {
       this.#timers.delete(timer)
       this.#fire({ kind: 'bookmark' })

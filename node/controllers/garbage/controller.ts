@@ -5,7 +5,7 @@ import type { WorkResult } from '../../base/work-queue.ts'
 import { ifNotFound, isNotFound } from '../../client/errors.ts'
 import type { Informer } from '../../client/informer.ts'
 import { keyOf, splitKey } from '../../client/object-cache.ts'
-import { customResourceDefinitions, groupVersion, type ResourceType } from '../../client/resource-types.ts'
+import { apiServices, customResourceDefinitions, groupVersion, type ResourceType } from '../../client/resource-types.ts'
 import type { ApiObject } from '../../client/types.ts'
 import { foregroundFinalizer, orphanFinalizer } from '../../objects/finalizers.ts'
 import type { OwnerReference } from '../../objects/generated/meta-v1.ts'
@@ -15,7 +15,7 @@ import { type Dependent, isWaiting, type OwnerState, planGarbage } from './plan.
 
 const anyOwnerIndex = 'any owner'
 
-/** How often new kinds are looked for. */
+/** How often new kinds are looked for, if there may be any. */
 const catalogEveryMs = 30_000
 
 /** Kinds that nothing owns and that change all the time: following them would be pure cost. */
@@ -34,6 +34,9 @@ class GarbageController implements Controller {
   readonly #deps: ControllerDeps
   readonly #followed = new Map<string, { readonly informer: Informer<ApiObject>; readonly end: () => void }>()
   #sink: KeySink | undefined
+  /** Changes of definitions, and how many there had been before the last regular look for kinds. */
+  #definitionChanges = 0
+  #lookedAfter: number | undefined
 
   constructor(deps: ControllerDeps) {
     this.#deps = deps
@@ -42,9 +45,13 @@ class GarbageController implements Controller {
   watch(sink: KeySink): () => void {
     this.#sink = sink
     this.#follow(this.#deps.catalog.known())
+    this.#lookedAfter = undefined
     sink.add('catalog')
     // Objects of a kind that was just made may own others at once.
-    const endDefinitions = this.#deps.informers.of(customResourceDefinitions).onChange(() => sink.add('new kinds'))
+    const endDefinitions = this.#deps.informers.of(customResourceDefinitions).onChange(() => {
+      this.#definitionChanges++
+      sink.add('new kinds')
+    })
     return () => {
       endDefinitions()
       this.#sink = undefined
@@ -116,7 +123,7 @@ class GarbageController implements Controller {
 
   async reconcile(key: string): Promise<WorkResult> {
     if (key === 'catalog') {
-      this.#follow(await this.#deps.catalog.refresh(catalogEveryMs))
+      await this.#lookForKinds()
       return { againAfterMs: catalogEveryMs }
     }
     if (key === 'new kinds') {
@@ -143,6 +150,15 @@ class GarbageController implements Controller {
       if (!isNotFound(error)) throw error
     }
     return settled
+  }
+
+  /** The look that follows a definition at once may have come too early. Another server that adds to the API does not say when it has new kinds. */
+  async #lookForKinds(): Promise<void> {
+    const changes = this.#definitionChanges
+    const isAggregated = this.#deps.informers.of(apiServices).cache.list().some(({ spec }) => spec?.service !== undefined)
+    if (changes === this.#lookedAfter && !isAggregated) return
+    this.#follow(await this.#deps.catalog.refresh(0))
+    this.#lookedAfter = changes
   }
 
   async #stateOf(reference: OwnerReference, dependent: ApiObject): Promise<OwnerState> {

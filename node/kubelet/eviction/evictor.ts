@@ -61,6 +61,7 @@ export class Evictor {
     const { clock } = this.#deps
     if (clock.bootMs() < this.#restsUntilMs) return
     const running = this.#deps.running().filter(({ pod }) => isEvictable(pod))
+    if (running.length === 0) return
     const disk = await this.#deps.disk()
     const isShort = isDiskShort(disk)
     const measured = isShort ? running : running.filter(({ pod }) => hasDiskLimit(pod))

@@ -77,6 +77,8 @@ export class ClusterKeys {
   readonly #own: PeerKey
   readonly #cluster: string
   #resealing = false
+  /** The state at this index had nothing to seal anew. */
+  #sealedIndex: number | undefined
   /** Records as they were read the last time. */
   readonly #records = new Map<string, { readonly stored: StoredValue | undefined; readonly record: Json | undefined }>()
   #dataKeys: { readonly record: StoredValue; readonly keys: DataKeys | undefined } | undefined
@@ -170,7 +172,13 @@ export class ClusterKeys {
    * try at once do no harm, since the second's record has changed.
    */
   async reseal(leader: PeerId | undefined): Promise<void> {
-    if (this.#resealing) return
+    const { store } = this.#deps
+    if (this.#resealing || store.appliedIndex() === this.#sealedIndex) return
+    const openers = openersOf(store.mark().configuration)
+    if (votersOnly.every((key) => !sealingDue(boxesOf(this.#record(key)), openers))) {
+      this.#sealedIndex = store.appliedIndex()
+      return
+    }
     this.#resealing = true
     try {
       for (const key of votersOnly) await this.#resealOne(key, leader)

@@ -39,6 +39,8 @@ export class FeatureLevels {
   readonly #self: PeerId
   readonly #known: number
   #busy = false
+  /** The state at this index left nothing to do. */
+  #restsAtIndex: number | undefined
   /** Since when this daemon has run with all its parts. */
   #loadedMs: number | undefined
 
@@ -62,7 +64,11 @@ export class FeatureLevels {
 
   /** Announces this peer's level, and raises the agreed one when this peer leads and all are ready. */
   async tick(leads: boolean): Promise<void> {
-    if (this.#busy) return
+    if (this.#busy || this.#deps.store.appliedIndex() === this.#restsAtIndex) return
+    if (this.#isSettled()) {
+      this.#restsAtIndex = this.#deps.store.appliedIndex()
+      return
+    }
     this.#busy = true
     try {
       await this.#announce()
@@ -74,6 +80,12 @@ export class FeatureLevels {
     } finally {
       this.#busy = false
     }
+  }
+
+  /** This peer has said its level, and the agreed one can be no higher while it is a member. */
+  #isSettled(): boolean {
+    const { store } = this.#deps
+    return agreedLevel(store) === this.#known && parseNumber(store.get(levelKeyOf(this.#self))?.value) === this.#known
   }
 
   async #announce(): Promise<void> {

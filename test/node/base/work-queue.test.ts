@@ -18,6 +18,23 @@ function queueOf(run: WorkQueueDeps['run'], more: Partial<WorkQueueOptions> = {}
 }
 
 describe('base / work queue', () => {
+  it('runs keys with long delays of whole seconds together, and others when they are due', async () => {
+    const runs: [string, number][] = []
+    const { queue, clock } = queueOf((key) => Promise.resolve(runs.push([key, clock.bootMs() - startMs])).then(() => ({})))
+    const startMs = clock.bootMs()
+    clock.advance(100)
+    queue.addAfter('first', 5_000)
+    queue.addAfter('short', 2_000)
+    clock.advance(200)
+    queue.addAfter('second', 5_000)
+    queue.addAfter('exact', 5_400)
+    for (let step = 0; step < 60; step++) {
+      clock.advance(100)
+      await queue.idle()
+    }
+    assert.deepEqual(runs, [['short', 2_100], ['first', 5_000], ['second', 5_000], ['exact', 5_700]])
+  })
+
   it('runs a key once for several additions', async () => {
     const runs: string[] = []
     const { queue } = queueOf((key) => Promise.resolve(runs.push(key)).then(() => ({})))

@@ -128,6 +128,30 @@ describe('controllers / manager', () => {
     assert.deepEqual(plane.pods().map((pod) => pod.metadata.uid).sort(), before)
   })
 
+  it('looks for new kinds only while there may be any', async () => {
+    const send = plane.api.send.bind(plane.api)
+    let looks = 0
+    plane.api.send = (request) => {
+      if (request.path === '/apis') looks++
+      return send(request)
+    }
+    const looksIn = async (minutes: number): Promise<number> => {
+      looks = 0
+      for (let half = 0; half < 2 * minutes; half++) {
+        plane.clock.advance(31_000)
+        await plane.run()
+      }
+      return looks
+    }
+    assert.equal(await looksIn(2), 0)
+    plane.api.put('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', { metadata: { name: 'ants.example.com' }, spec: { group: 'example.com', names: { plural: 'ants', kind: 'Ant' }, versions: [] } } as never)
+    await plane.run()
+    assert.equal(await looksIn(2), 1)
+    plane.api.put('/apis/apiregistration.k8s.io/v1/apiservices', { metadata: { name: 'v1.example.org' }, spec: { service: { namespace: 'default', name: 'other' } } } as never)
+    await plane.run()
+    assert.equal(await looksIn(2), 4)
+  })
+
   it('gives namespaces their account and CA, and empties those that are deleted', async () => {
     plane.api.put('/api/v1/namespaces', { metadata: { name: 'shop' }, spec: { finalizers: ['kubernetes'] }, status: { phase: 'Active' } } as never)
     await plane.run()

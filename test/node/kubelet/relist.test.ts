@@ -2,6 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
+import { relistEmptyMs } from '../../../node/kubelet/limits.ts'
 import { Relist } from '../../../node/kubelet/relist.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
@@ -53,7 +54,7 @@ describe('kubelet / relist', () => {
     hasPods = false
     relist.start()
     await pass(0)
-    await pass(9_999)
+    await pass(relistEmptyMs - 1)
     deepEqual([relist.isEmpty, seen.length], [true, 1])
     await pass(1)
     equal(seen.length, 2)
@@ -61,7 +62,7 @@ describe('kubelet / relist', () => {
     await pass(150)
     equal(seen.length, 3)
     runtime.sandboxes.set('s', { ...makeSandbox({ id: 's' }), address: '' })
-    await pass(10_000)
+    await pass(relistEmptyMs)
     await pass(1_000)
     deepEqual([relist.isEmpty, seen.length], [false, 5])
   })

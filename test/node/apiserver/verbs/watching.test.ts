@@ -89,6 +89,24 @@ describe('apiserver / watching', () => {
     ended.abort()
     strictEqual((await iterator.next()).done, true)
   })
+
+  it('a watch of the daemon itself gets a bookmark only before its end', async () => {
+    const clock = new ManualClock()
+    const agreed = new SingleAgreed(clock)
+    const storage = new Storage({ store: agreed.store, agreed, clock })
+    const call = { ...callOf('allowWatchBookmarks=true&resourceVersion=0&timeoutSeconds=300', new AbortController().signal), isInProcess: true }
+    const answer = watchObjects(restOver(storage, clock), call, configMaps, 'default')
+    ok(answer.kind === 'watch')
+    const startMs = clock.bootMs()
+    const seen: [string, number][] = []
+    const ended = (async () => { for await (const { kind } of answer.frames) seen.push([kind, clock.bootMs() - startMs]) })()
+    for (let second = 0; second < 300; second++) {
+      await new Promise((resolve) => setImmediate(resolve))
+      clock.advance(1_000)
+    }
+    await ended
+    deepStrictEqual(seen, [['bookmark', 298_000]])
+  })
 })
 
 function callOf(query: string, signal: AbortSignal): Call {
