@@ -1,5 +1,7 @@
 // Finds keys that a JSON text gives twice in one object. JSON.parse keeps the last one silently; the reference server
 // reports them in strict mode, so the text itself is scanned. The text must have been parsed before: it is valid JSON here.
+import { isObject } from './encoding.ts'
+import type { Json } from './json.ts'
 
 interface Frame {
   readonly keys: Set<string> | undefined
@@ -19,6 +21,19 @@ export function duplicateFields(text: string, most: number): readonly string[] {
   const found: string[] = []
   for (const { path, isRepeated } of keysOf(text)) if (isRepeated && found.push(path) === most) break
   return found
+}
+
+/** False if the text of this value surely repeats no key, as nearly none does: it has no more ends of keys than the value has keys. */
+export function mayRepeatKeys(text: string, value: Json): boolean {
+  // A quote within a text may look like one, too.
+  return (text.match(/"\s*:/g)?.length ?? 0) > keyCount(value)
+}
+
+function keyCount(value: Json | undefined): number {
+  let count = 0
+  if (isObject(value)) for (const name in value) count += 1 + keyCount(value[name])
+  else if (Array.isArray(value)) for (const item of value) count += keyCount(item)
+  return count
 }
 
 /** All keys of valid JSON text, in order. */

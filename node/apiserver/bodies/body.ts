@@ -5,7 +5,7 @@ import { boolYaml11Tag, CORE_SCHEMA, intCoreTag, load, mergeTag, YAMLException }
 import { ApiError } from '../../client/errors.ts'
 import { stringIn } from '../../objects/access.ts'
 import { cannotBeHandled, strictDecodingProblems } from '../../objects/decode.ts'
-import { duplicateFields } from '../../objects/duplicates.ts'
+import { duplicateFields, mayRepeatKeys } from '../../objects/duplicates.ts'
 import { isObject } from '../../objects/encoding.ts'
 import { typedForm } from '../../objects/form.ts'
 import type { Form } from '../../objects/form.ts'
@@ -137,7 +137,7 @@ function parseJson(bytes: Uint8Array, kind: string): RawBody {
     if (isDeeper(value, nestingMost)) throw new SyntaxError(tooDeep)
     // Before anything else is done for each of them. A value takes two characters at least.
     if (text.length > 2 * maxObjectParts && excessOf(value, Number.MAX_SAFE_INTEGER, maxObjectParts) !== undefined) throw tooManyValues(maxObjectParts)
-    return { value, duplicates: text.includes('{') ? duplicateFields(text, mostProblems) : [], text, exact: false }
+    return { value, duplicates: mayRepeatKeys(text, value) ? duplicateFields(text, mostProblems) : [], text, exact: false }
   } catch (error) {
     if (error instanceof ApiError) throw error
     throw unrecognized(kind, `couldn't get version/kind; json parse error: ${goJsonError(text, error)}`, shownJson(text))

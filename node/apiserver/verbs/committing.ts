@@ -59,7 +59,7 @@ export function putObject(key: string, definition: ResourceDefinition, object: J
 export function completed(definition: ResourceDefinition, object: JsonObject, old?: JsonObject): JsonObject {
   refuseExcess(object, old)
   const complete = definition.defaults(object)
-  refuseExcess(complete, old)
+  if (complete !== object) refuseExcess(complete, old)
   return complete
 }
 
