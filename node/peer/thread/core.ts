@@ -98,6 +98,7 @@ export class Core {
   /** Until when this peer may wait for its first connections before it announces itself; undefined once it has. */
   #arrivesByMs: number | undefined
   #told = ''
+  #ledTerm = 0
   #written = { gist: '', atMs: 0 }
   #starting: Promise<void> | undefined
 
@@ -375,6 +376,10 @@ export class Core {
     const now = `${status.quorum} ${status.leader} ${status.role} ${status.term}`
     if (now === this.#told && this.#statuses.write(status)) return
     this.#told = now
+    if (status.role === 'leader' && status.term !== this.#ledTerm) {
+      this.#ledTerm = status.term
+      this.#deps.logger.info('this peer leads', { term: status.term })
+    }
     this.#link.send({ kind: 'status', status })
   }
 
