@@ -94,12 +94,14 @@ export class Rotation {
   /** To be called on every beat: takes the step that is due, if it is this peer's. The leader goes first; others if it cannot open the keys. */
   async tick(leader: PeerId | undefined): Promise<void> {
     const { store, keys, clock, logger } = this.#deps
-    if (store.appliedIndex() === this.#restsAtIndex) return
+    if (this.#busy || store.appliedIndex() === this.#restsAtIndex) return
     const record = this.record()
     const lost = store.range(lostPrefix).items.map(({ key }) => key)
     const isOver = record === undefined || (record.endedMs !== undefined && record.againMs === undefined)
-    if (isOver && lost.length === 0) this.#restsAtIndex = store.appliedIndex()
-    if (this.#busy || store.appliedIndex() === this.#restsAtIndex) return
+    if (isOver && lost.length === 0) {
+      this.#restsAtIndex = store.appliedIndex()
+      return
+    }
     const signers = keys.signers()
     if (!signers.includes(this.#self) || (leader !== this.#self && leader !== undefined && signers.includes(leader))) return
     this.#busy = true
