@@ -1,7 +1,8 @@
 #!/bin/bash
 # Whole machines for tests: Debian with a kernel, systemd and firewall of its own, made from packages and run by qemu, also where there
 # is no /dev/kvm (then seven times slower). They reach each other and nothing else. Run as root.
-#   machines.sh image               makes the disk that all machines begin with, unless it is there
+#   machines.sh image               makes the files that all machines begin with, unless they are there
+#   machines.sh installed M IMAGE…  gives one a disk on which `shoal install --root` has put this checkout, and these archives of images
 #   machines.sh bundle ARCHIVE      makes the second disk of all machines, /dev/vda, of what `shoal bundle` has written
 #   machines.sh start M…            starts machines (m1 to m9), each with the disk that it had, and waits until they answer
 #   machines.sh on M COMMAND…       runs a command on one, as root
@@ -10,8 +11,9 @@
 #   machines.sh stop                ends all, and removes their disks and their network
 # Everything lies in .cache/machines, or where $MACHINES says. MEMORY (MiB) and CORES are those of each machine.
 set -euo pipefail
-[ "${1:-}" != bundle ] || set -- bundle "$(realpath "$2")"
-folder=$(realpath -m "${MACHINES:-$(dirname "$0")/../../.cache/machines}")
+called_in=$PWD
+project=$(realpath "$(dirname "$0")/../..")
+folder=$(realpath -m "${MACHINES:-$project/.cache/machines}")
 mkdir -p "$folder"
 cd "$folder"
 space=shoal-$(stat -c %i .)
@@ -31,8 +33,14 @@ tools() {
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends qemu-system-x86 mmdebstrap openssh-client e2fsprogs iproute2 > /dev/null
 }
 
+# It warns of a missing /proc, which it does not need for this.
+systemctl_there() { SYSTEMD_LOG_LEVEL=err chroot root systemctl -q "$@"; }
+
 image() {
-  local made; made="$release ${packages[*]}"
+  # CI begins this ahead of the test, which then waits here.
+  exec 9> image.lock
+  flock 9
+  local made; made=$({ echo "$release ${packages[*]}"; declare -f image hasten_boot; } | cksum)
   [ "$(cat made 2> /dev/null)" != "$made" ] || return 0
   tools
   rm -rf root made
@@ -49,19 +57,39 @@ image() {
   done
   # As in Debian's cloud images and Ubuntu.
   ln -sf ../run/systemd/resolve/stub-resolv.conf root/etc/resolv.conf
-  chroot root systemctl -q enable systemd-networkd
+  systemctl_there enable systemd-networkd
+  hasten_boot
   cp root/boot/vmlinuz-* kernel
-  rm -f disk
-  mke2fs -q -t ext4 -d root disk 8G
-  rm -rf root
   echo "$made" > made
+}
+
+# Without KVM half of a boot goes into what has nothing to do with Shoal. A test starts the servers that it needs.
+hasten_boot() {
+  systemctl_there disable tgt nfs-server nfs-blkmap rpcbind.service open-iscsi e2scrub_reap
+  systemctl_there mask getty-static serial-getty@ttyS0 getty@tty1 modprobe@drm modprobe@efi_pstore modprobe@configfs ldconfig systemd-journal-catalog-update
+  # AppArmor comes with a hundred profiles of desktop programs; those of container runtimes stay.
+  find root/etc/apparmor.d -maxdepth 1 -type f ! -name runc ! -name crun ! -name unprivileged_userns -delete
+}
+
+disk_of() { mke2fs -q -t ext4 -d "$2" "$1.disk" 8G; }
+
+# Installed here: a machine without KVM takes two minutes for it.
+installed() {
+  local m=$1; shift
+  rm -rf "$m.root" "$m.disk"
+  # An installation adds files and changes none, so links are enough.
+  cp -al root "$m.root"
+  "$project/shoal" install --root "$folder/$m.root"
+  (cd "$called_in" && cp -t "$folder/$m.root/opt/shoal/images" "$@")
+  disk_of "$m" "$m.root"
+  rm -r "$m.root"
 }
 
 # Unpacked here: a machine without KVM would take minutes for it.
 bundle() {
   rm -rf unpacked bundle
   mkdir unpacked
-  tar -xzf "$1" -C unpacked
+  (cd "$called_in" && tar -xzf "$1" -C "$folder/unpacked")
   mke2fs -q -t ext4 -d unpacked bundle 1G
   rm -r unpacked
 }
@@ -88,16 +116,16 @@ start() {
   local m accelerator=tcg,thread=multi,tb-size=512 processor=Nehalem
   if [ -w /dev/kvm ]; then accelerator=kvm processor=host; fi
   for m in "$@"; do
-    [ -e "$m.disk" ] || cp --sparse=always disk "$m.disk"
+    [ -e "$m.disk" ] || disk_of "$m" root
     ip -n "$space" tuntap add "$m" mode tap 2> /dev/null || true
     ip -n "$space" link set "$m" master bridge up
     local second=()
     # Not NVMe as well: two controllers race for their numbers, and the kernel would take this disk for its root now and then.
     [ ! -e bundle ] || second=(-drive "file=bundle,format=raw,if=virtio,readonly=on")
     # The cloud kernel has NVMe built in, so it needs no initrd.
-    ip netns exec "$space" qemu-system-x86_64 -daemonize -pidfile "$m.pid" -display none -serial "file:$m.console" \
+    ip netns exec "$space" qemu-system-x86_64 -nodefaults -daemonize -pidfile "$m.pid" -display none -serial "file:$m.console" \
       -machine q35 -accel "$accelerator" -cpu "$processor" -smp "${CORES:-2}" -m "${MEMORY:-2048}" \
-      -kernel kernel -append "root=/dev/nvme0n1 rw console=ttyS0 systemd.hostname=$m mitigations=off" \
+      -kernel kernel -append "root=/dev/nvme0n1 rw console=ttyS0 quiet systemd.hostname=$m mitigations=off" \
       -drive "file=$m.disk,format=raw,if=none,id=disk,cache=unsafe" -device nvme,drive=disk,serial=disk "${second[@]}" \
       -netdev "tap,id=net,ifname=$m,script=no,downscript=no" -device "virtio-net-pci,netdev=net,mac=52:54:00:00:00:0${m#m}" -device virtio-rng-pci
   done
@@ -115,11 +143,11 @@ kill_machine() {
 }
 
 case ${1:-} in
-  image | bundle | start | on | beside) "$@" ;;
+  image | installed | bundle | start | on | beside) "$@" ;;
   kill) kill_machine "$2" ;;
   stop)
     for m in m?.pid; do kill_machine "${m%.pid}"; done
-    rm -f m?.disk m?.console
+    rm -f m?.disk m?.console bundle
     ip netns del "$space" 2> /dev/null || true
     ;;
   *) sed -n '2,/^set/s/^# \?//p' "$0"; exit 2 ;;

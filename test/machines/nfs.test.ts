@@ -27,6 +27,7 @@ describe('machines / nfs', () => {
   before(() => {
     machines.start('m1')
     machines.install('m1')
+    machines.init('m1')
     machines.run('m1', "mkdir -p /srv/nas && chmod 777 /srv/nas && echo '/srv/nas *(rw,no_root_squash,insecure)' > /etc/exports && systemctl restart nfs-server")
     kubectl = machines.kubectl('m1')
   })

@@ -1,4 +1,4 @@
-// The shortest case of a whole machine, with a kernel, systemd and a firewall of its own: Shoal is installed as docs/install.md has it,
+// The shortest case of a whole machine, with a kernel, systemd and a firewall of its own: Shoal starts with the machine,
 // ufw is on with the documented ports open, and a Pod resolves a name; also after ufw has begun anew.
 import { equal, match } from 'node:assert/strict'
 import { eventually } from '../support/eventually.ts'
@@ -19,12 +19,12 @@ spec:
 
 describe('machines / ufw', () => {
   const machines = new WholeMachines()
-  before(() => machines.start('m1'))
+  before(() => machines.startInstalled('m1'))
   after(() => machines.stop())
 
   it('a Pod resolves names while ufw lets in the documented ports only', async () => {
     machines.run('m1', 'ufw allow proto tcp to any port 22,7447,6443,10250 && ufw allow 8472/udp && ufw --force enable')
-    machines.install('m1')
+    machines.init('m1')
     const kubectl = machines.kubectl('m1')
     kubectl(['apply', '-f', '-'], pod)
     kubectl(['wait', '--for=condition=Ready', 'pod/asker', '--timeout=300s'])

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buildImage, busyboxRecipe } from '../../node/cli/machines/images.ts'
 import { kubectlPath } from '../support/kubectl.ts'
 
 const project = join(import.meta.dirname, '../..')
@@ -27,6 +28,15 @@ export class WholeMachines {
     must(script, ['start', ...names])
   }
 
+  /** Starts a machine on whose disk Shoal was installed beforehand, as in an image for many machines, with the image `busybox`. */
+  async startInstalled(name: string): Promise<void> {
+    must(script, ['image'])
+    const busybox = join(this.#folder, 'busybox.tar')
+    await buildImage(busyboxRecipe, busybox, join(project, '.cache/packages'))
+    must(script, ['installed', name, busybox])
+    must(script, ['start', name])
+  }
+
   stop(): void {
     must(script, ['stop'])
     rmSync(this.#folder, { recursive: true })
@@ -37,10 +47,15 @@ export class WholeMachines {
     return must(script, ['on', name, command])
   }
 
-  /** Installs Shoal and makes a cluster of the machine. */
+  /** Installs Shoal from the second disk. */
   install(name: string): void {
+    this.run(name, 'mount -o ro /dev/vda /mnt && /mnt/shoal/shoal install')
+  }
+
+  /** Makes a cluster of the machine. */
+  init(name: string): void {
     // The command waits two minutes for the daemon; a machine without KVM beside busy programs needs longer, and the cluster begins all the same.
-    this.run(name, 'mount -o ro /dev/vda /mnt && /mnt/shoal/shoal install && { shoal init || until shoal status; do sleep 5; done; }')
+    this.run(name, 'shoal init || until shoal status; do sleep 5; done')
   }
 
   /** kubectl on this machine against the API of that one: it need not be slow. Throws when the command fails. */
