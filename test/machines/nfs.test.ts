@@ -36,7 +36,8 @@ describe('machines / nfs', () => {
   it('Pods write to a server by either family, and a path that is not there is named', async () => {
     kubectl(['apply', '-f', '-'], `${pod('four', nfs('192.168.77.11'))}---${pod('six', nfs('::1'))}---${pod('wrong', nfs('192.168.77.11').replace('nas }', 'none }'))}---${pod('plain', 'emptyDir: {}')}`)
     kubectl(['wait', '--for=condition=Ready', 'pod/four', 'pod/six', 'pod/plain', '--timeout=300s'])
-    match(machines.run('m1', 'cat /srv/nas/four /srv/nas/six'), /^\d+\n\d+\n$/)
+    // Ready is not yet written, and each writing begins with an empty file.
+    await until('what they write', () => /^\d+\n\d+\n$/.test(machines.run('m1', 'cat /srv/nas/four /srv/nas/six 2>&1 || true')))
     await until('the reason', () => /cannot mount 192\.168\.77\.11:\/srv\/none: mount\.nfs: /.test(kubectl(['get', 'pod', 'wrong', '-o', 'jsonpath={.status.containerStatuses[0].state.waiting.message}'])))
   })
 

@@ -1,7 +1,7 @@
 // Whole machines for tests (machines.sh), with what is installed on them taken from this checkout. One without KVM is seven times slower than
 // the machine that it runs on, so nothing here is in a hurry.
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildImage, busyboxRecipe } from '../../node/cli/machines/images.ts'
@@ -61,7 +61,7 @@ export class WholeMachines {
   /** kubectl on this machine against the API of that one: it need not be slow. Throws when the command fails. */
   kubectl(name: string): (args: readonly string[], input?: string) => string {
     const kubeconfig = join(this.#folder, `${name}.kubeconfig`)
-    writeFileSync(kubeconfig, this.run(name, 'shoal kubeconfig'))
+    if (!existsSync(kubeconfig)) writeFileSync(kubeconfig, this.run(name, 'shoal kubeconfig'))
     return (args, input) => must(script, ['beside', kubectlPath(), '--kubeconfig', kubeconfig, ...args], input)
   }
 }

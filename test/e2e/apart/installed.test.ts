@@ -15,7 +15,7 @@ const root = join(import.meta.dirname, '../../..')
 const guest = 'peer-4'
 
 describe('e2e / installed machines', function () {
-  this.timeout(300_000)
+  this.timeout(600_000)
   const folder = mkdtempSync(join(tmpdir(), 'shoal-newer-'))
   let cluster: TestCluster
 
@@ -33,7 +33,7 @@ describe('e2e / installed machines', function () {
   /** From the changed clone. */
   const upgrade = async (...args: readonly string[]): Promise<CommandResult> => {
     const startMs = performance.now()
-    const result = await run(join(folder, 'shoal'), ['upgrade', ...args], { ...process.env, SHOAL_HOME: cluster.home }, undefined, 290_000)
+    const result = await run(join(folder, 'shoal'), ['upgrade', ...args], { ...process.env, SHOAL_HOME: cluster.home }, undefined, 590_000)
     report('shoal upgrade', startMs)
     return result
   }

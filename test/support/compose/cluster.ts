@@ -7,16 +7,13 @@ import { join } from 'node:path'
 import type { ClusterStatus, PeerStatus } from '../../../node/base/control.ts'
 import type { Node, Pod, Service } from '../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
-import { buildImage as buildPodImage, nginxRecipe } from '../../../node/cli/machines/images.ts'
 import { report, run, type CommandResult } from '../cluster.ts'
 import { eventually } from '../eventually.ts'
 import { Kubectl } from '../kubectl.ts'
 import { docker, must, tryDocker } from './docker.ts'
-import { imageName } from './image.ts'
+import { imageName, podImage } from './image.ts'
 
 const root = join(import.meta.dirname, '../../..')
-/** Where podImage keeps what it made, beside the images of the other clusters. */
-const podImages = join(root, '.cache/compose-pods')
 
 /** What the compose file gives to a peer's container, for those that are started beside it. */
 export const peerContainer = ['--cap-add', 'SYS_ADMIN', '--cap-add', 'NET_ADMIN', '--security-opt', 'apparmor=unconfined', '--security-opt', 'seccomp=unconfined', '--tmpfs', '/run'] as const
@@ -173,9 +170,7 @@ export class ComposeCluster {
 
   /** Gives the web server's image to all peers, by the command and through one of them. */
   async loadWebImage(through: number): Promise<void> {
-    const archive = join(podImages, 'nginx.tar')
-    await buildPodImage(nginxRecipe, archive, join(podImages, 'packages'))
-    await must('sh', ['-c', 'exec docker exec -i "$1" shoal image load /dev/stdin < "$2"', 'sh', this.container(through), archive])
+    await must('sh', ['-c', 'exec docker exec -i "$1" shoal image load /dev/stdin < "$2"', 'sh', this.container(through), podImage])
   }
 
   /** Waits until the web example has its Pods Ready, on other Nodes than those. */

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { buildImage as buildFromPackages, nginxRecipe } from '../../../node/cli/machines/images.ts'
 import { report } from '../cluster.ts'
 import { docker, must, tryDocker } from './docker.ts'
 
@@ -12,6 +13,9 @@ const baseScript = join(root, 'node/cli/container/debian-base.sh')
 
 /** The image that the compose file is told to use. */
 export const imageName = 'shoal-test'
+
+/** The archive of the web example's image, made by buildImage. */
+export const podImage = join(root, '.cache/compose-pods/nginx.tar')
 
 /** What decides about the stage `packages`; a change of package.json alone costs no more than its own layer. */
 function packagesHash(): string {
@@ -45,6 +49,7 @@ export async function buildImage(): Promise<void> {
     report('packages of the image', startMs)
   }
   await build(base, '--cache-from', packages, '--tag', imageName)
+  await buildFromPackages(nginxRecipe, podImage, join(root, '.cache/compose-pods/packages'))
   report('image', startMs)
 }
 

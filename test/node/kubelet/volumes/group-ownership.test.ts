@@ -30,7 +30,7 @@ describe('kubelet / volumes / group ownership', () => {
     equal(lstatSync(join(root, 'later')).mode, before)
   })
 
-  it('says what is wrong, and gives up where nobody answers, while this process goes on', async () => {
+  it('says what is wrong, and gives up where nobody answers, while this process goes on (FUSE)', async () => {
     await rejects(giveToGroup(join(folder, 'none'), 1234, false), /none: ENOENT/)
     const release = await hungMount(folder)
     try {

@@ -32,7 +32,7 @@ describe('kubelet / volumes / guarded paths', () => {
     const room = await roomAt('/dev/shm')
     deepEqual([room?.bytes, room?.inodes], [bsize * blocks, files])
   })
-  it('give up where nobody answers, all at the same time', async () => {
+  it('give up where nobody answers, all at the same time (FUSE)', async () => {
     const hung = join(folder, 'hung')
     mkdirSync(hung)
     const release = await hungMount(hung)

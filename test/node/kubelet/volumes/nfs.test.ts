@@ -71,7 +71,7 @@ describe('kubelet / volumes / nfs', () => {
     setTimeout(() => ending.abort(), 50)
     await rejects(kind.setUp({ pod: makePod(), volume }, context(ending.signal)), /cannot mount nas/)
   })
-  it('neither refresh nor end of a volume touches the mount of a server that is gone', async () => {
+  it('neither refresh nor end of a volume touches the mount of a server that is gone (FUSE)', async () => {
     mkdirSync(place(), { recursive: true })
     const release = await hungMount(place())
     try {
