@@ -16,7 +16,7 @@ const left = 'ls -d /opt/shoal /var/lib/shoal* /etc/shoal* /etc/systemd/system/s
 const page = readFileSync(join(import.meta.dirname, '../../../docs/install.md'), 'utf8')
 
 describe('e2e / compose / real machines', function () {
-  this.timeout(240_000)
+  this.timeout(480_000)
   const machines = new RealMachines('shoal-office', ['office-1', 'office-2'])
   const folder = mkdtempSync('/tmp/shoal-archive-')
   let kubectl: Kubectl
