@@ -31,9 +31,18 @@ export function electionIsDue(core: RaftCore): boolean {
   return core.role.kind !== 'leader' && (core.leaderLost ? core.nowMs : core.silentToMs) >= core.electionDeadlineMs
 }
 
+/**
+ * Without a leader nobody is heard by whom lateness could be measured. So a peer takes the time that it stood still itself for what
+ * the others may need, and gives an election longer: machines that start together are all short of processor time.
+ */
+function expectOwnLateness(core: RaftCore): void {
+  core.lateness.note(core.missedMs, core.nowMs)
+}
+
 /** Begins a pre-vote when the election timer has run out. */
 export function tickElection(core: RaftCore): void {
   if (!electionIsDue(core)) return
+  expectOwnLateness(core)
   core.resetElectionTimer()
   if (!mayStand(core)) {
     if (core.role.kind === 'follower') core.role.leader = undefined
@@ -48,6 +57,7 @@ export function tickElection(core: RaftCore): void {
 /** preCandidate | follower -> candidate of the next term. */
 export function campaign(core: RaftCore, transfer: boolean): void {
   assert(mayStand(core), 'only voters campaign')
+  expectOwnLateness(core)
   core.becomeFollower(core.term + 1, undefined)
   core.vote = core.self
   core.becomeRole({ kind: 'candidate', votes: new Map(), transfer })
@@ -80,8 +90,18 @@ export function ownVoteSaved(core: RaftCore): void {
  */
 function standsFirst(core: RaftCore, other: PeerId, { lastIndex, lastTerm }: VoteRequest): boolean {
   const { role, log } = core
-  if (role.kind !== 'preCandidate' || core.nowMs - role.sinceMs >= lostLeaderSpreadMs * core.patience) return false
+  if (role.kind !== 'preCandidate' || core.nowMs - core.missedMs - role.sinceMs >= lostLeaderSpreadMs * core.patience) return false
   return log.lastIndex === lastIndex && log.lastTerm === lastTerm && !core.isWitness && core.self > other
+}
+
+/**
+ * Who grants a pre-vote would split the votes if it stood too. It gives up its own pre-vote, which may have waited long for a majority
+ * to start, and begins none for the moment that the other needs.
+ */
+function standBack(core: RaftCore): void {
+  expectOwnLateness(core)
+  if (core.role.kind === 'preCandidate') core.becomeRole({ kind: 'follower', leader: undefined })
+  core.electionDeadlineMs = Math.max(core.electionDeadlineMs, core.nowMs + lostLeaderSpreadMs * core.patience)
 }
 
 /** Answers a request of this or a newer term; a vote's term has been adopted before. */
@@ -91,8 +111,7 @@ export function handleVoteRequest(core: RaftCore, from: PeerId, message: VoteReq
     message.lastTerm > log.lastTerm || (message.lastTerm === log.lastTerm && message.lastIndex >= log.lastIndex)
   if (message.kind === 'preVote') {
     const granted = core.mayVote && upToDate && message.term > core.term && !leaderIsNear(core) && !standsFirst(core, from, message)
-    // Who asks next may split the votes: it stands back for the moment that the one who asked first needs.
-    if (granted) core.electionDeadlineMs = Math.max(core.electionDeadlineMs, core.nowMs + lostLeaderSpreadMs * core.patience)
+    if (granted) standBack(core)
     core.send(from, { kind: 'preVoteReply', term: granted ? message.term : core.term, granted })
     return
   }

@@ -3,7 +3,7 @@
 // may stand here too, once it is understood well enough to be told.
 import { required } from '../../protocol/base/assert.ts'
 import type { PeerId } from '../../protocol/base/ids.ts'
-import { heartbeatMs, lostLeaderSpreadMs, patienceMost } from '../../protocol/consensus/limits.ts'
+import { heartbeatMs, lateTickMs, lostLeaderSpreadMs, patienceMost } from '../../protocol/consensus/limits.ts'
 import { demand } from '../violation.ts'
 import { Stage } from './stage.ts'
 import type { UnderWay } from './stage.ts'
@@ -47,7 +47,8 @@ function elect(stage: Stage, id: PeerId, voters: readonly PeerId[]): void {
     // They would have stood themselves; nobody hears of it, and it is over when the candidate stands.
     for (const voter of voters) {
       stage.peer(voter).wait()
-      stage.peer(voter).tick(patienceMost * lostLeaderSpreadMs)
+      // In short steps, since the time that a peer stands still does not count.
+      for (let ms = 0; ms < patienceMost * lostLeaderSpreadMs; ms += lateTickMs) stage.peer(voter).tick(lateTickMs)
     }
     stage.underWay = []
     candidate.wait()

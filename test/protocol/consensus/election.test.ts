@@ -66,6 +66,30 @@ describe('protocol / consensus / election', () => {
     assert.deepEqual([answerTo('b', 0), answerTo('Z', 0), answerTo('Z', 1), answerTo('Z', 0, lostLeaderSpreadMs + 20)], [[true], [false], [true], [true]])
   })
 
+  it('who grants a pre-vote gives up its own, so that a voter that starts late does not make candidates of both (P14)', () => {
+    const termAfter = (isAsked: boolean): number => {
+      const h = hand()
+      while (take(h, 'preVote').length === 0) tick(h, 20)
+      tick(h, 2 * lostLeaderSpreadMs)
+      if (isAsked) step(h, 'b', { kind: 'preVote', term: 2, lastIndex: 0, lastTerm: 0, transfer: false })
+      step(h, 'c', { kind: 'preVoteReply', term: 2, granted: true })
+      return h.raft.term
+    }
+    assert.deepEqual([termAfter(false), termAfter(true)], [2, 1])
+  })
+
+  it('a peer that stood still during its pre-vote waits longer for the votes (P14)', () => {
+    const roleAfter = (stoodMs: number): string => {
+      const h = hand()
+      while (take(h, 'preVote').length === 0) tick(h, 20)
+      stall(h, stoodMs)
+      step(h, 'c', { kind: 'preVoteReply', term: 2, granted: true })
+      tick(h, electionMaxMs + 100)
+      return h.raft.status().role
+    }
+    assert.deepEqual([roleAfter(20), roleAfter(2_000)], ['preCandidate', 'candidate'])
+  })
+
   it('a leader whose connection is gone protects itself no more, until it is heard again (section 4.2.3; P10, P14)', () => {
     const h = hand()
     const asks = (): unknown => {
