@@ -1,7 +1,7 @@
 #!/bin/sh
 # npm test: installs what is missing, then types, lint, house rules, units, simulation, and clusters of real peers.
 # With an argument only those parts: unit, sim, cluster; apart, which has containerd 2, what `up` and `down` leave behind whatever was
-# killed, damaged disks, backups, mirrors, volumes, witnesses, guests, autoscaling, packages for npm and Debian, upgrades, what benchmarks stand on, long waits, and
+# killed, the fields of Pods, damaged disks, backups, mirrors, volumes, witnesses, guests, autoscaling, packages for npm and Debian, upgrades, what benchmarks stand on, long waits, and
 # machines that are made a cluster of by hand; browser, which needs Debian's chromium; compose, which needs Docker; packaged, upgrades of
 # machines that have the Debian package, which take long; or machines, whole ones with a kernel of their own, which need root, and machine, the
 # shortest case of these. The last six are not in npm test, which is to end within ten minutes. It stops at the first that fails.
@@ -74,7 +74,7 @@ for part in $parts; do
       $namespace mocha "$containers"
       newer=$(test/later-package.sh forky containerd)/usr/bin
       PATH=$newer:$PATH $namespace mocha "$containers"
-      mocha --timeout 180000 test/e2e/pods.test.ts test/e2e/apart/machine.test.ts
+      mocha --timeout 180000 test/e2e/apart/pods.test.ts test/e2e/apart/machine.test.ts
       ;;
     packaged) mocha --timeout 400000 "$packaged" ;;
     browser) mocha --timeout 60000 'test/browser/*.test.ts' ;;

@@ -2,9 +2,9 @@
 // the host's namespaces, seen from inside; and Pods that no machine can take, which say why. And what makes Pods beside
 // Deployments: Jobs, StatefulSets, DaemonSets.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import type { Event, Pod } from '../../node/objects/generated/core-v1.ts'
-import { report, rootless, TestCluster } from '../support/cluster.ts'
-import { eventually } from '../support/eventually.ts'
+import type { Event, Pod } from '../../../node/objects/generated/core-v1.ts'
+import { report, rootless, TestCluster } from '../../support/cluster.ts'
+import { eventually } from '../../support/eventually.ts'
 
 const inputs = `
 apiVersion: v1
