@@ -27,19 +27,23 @@ export class TableNews {
 
   /** The table may be another one. */
   changed(): void {
-    if (this.#deps.guests().length > 0) this.#soon ??= this.#deps.clock.after(tableNewsMs, () => this.#tell())
+    if (this.#soon !== undefined || this.#deps.guests().length === 0) return
+    // Compared now: a change that is undone before the news leaves may have reached a guest meanwhile.
+    if (this.#hashes() !== this.#told) this.#soon = this.#deps.clock.after(tableNewsMs, () => this.#tell())
   }
 
   stop(): void {
     this.#soon?.cancel()
   }
 
+  #hashes(): string {
+    return this.#deps.table().map(({ hash }) => hash).join()
+  }
+
   #tell(): void {
-    const { guests, table, ask } = this.#deps
+    const { guests, ask } = this.#deps
     this.#soon = undefined
-    const now = table().map(({ hash }) => hash).join()
-    if (now === this.#told) return
-    this.#told = now
+    this.#told = this.#hashes()
     for (const guest of guests()) void ask(guest, news)
   }
 }
