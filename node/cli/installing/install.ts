@@ -3,7 +3,7 @@
 // takes the old one's place in one step, and Pods run on while the daemon starts anew. A version in which it does not come back makes
 // room for the old one again.
 // A system's own containerd is left as it is: another Kubernetes may run there, whose Pods are not ours to end.
-import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { DaemonState } from '../../base/control.ts'
@@ -15,6 +15,7 @@ import type { Progress } from '../progress.ts'
 import { comesBack } from './coming-back.ts'
 import { makeDebianPackage } from './debian-package.ts'
 import { defaults, fillProgram, place, runtimeConfig, units } from './machine-files.ts'
+import { removeCopy, replaceCopy } from './replacing.ts'
 
 export interface InstallOptions {
   readonly project: string
@@ -50,14 +51,14 @@ export async function install(options: InstallOptions, progress: Progress): Prom
   const runs = options.root === '/' && existsSync('/run/systemd/system')
   if (runs) {
     await start(progress, existsSync(old(target)), restart, async () => {
-      rmSync(target, { recursive: true })
-      renameSync(old(target), target)
+      replaceCopy(target, old(target), failed(target))
       writeFileSync(runtime, oldRuntime)
       placeUnits(under)
       await restart()
+      removeCopy(failed(target))
     })
   } else enable(under)
-  rmSync(old(target), { recursive: true, force: true })
+  removeCopy(old(target))
   return runs
 }
 
@@ -105,6 +106,9 @@ async function start(progress: Progress, isUpdate: boolean, begin: () => Promise
 /** Where the version before lies until the new one has proved itself. */
 const old = (target: string): string => `${target}.old`
 
+/** Where one that has not lies until the old one is started again. */
+const failed = (target: string): string => `${target}.failed`
+
 function placeUnits(under: (path: string) => string): void {
   mkdirSync(under('/etc/systemd/system'), { recursive: true })
   for (const unit of units) copyFileSync(join(under(place), 'docs', unit), under(`/etc/systemd/system/${unit}`))
@@ -140,8 +144,7 @@ async function placeTree({ project, node }: InstallOptions, target: string): Pro
     throw error
   }
   chmodSync(fresh, 0o755)
-  if (existsSync(target)) renameSync(target, old(target))
-  renameSync(fresh, target)
+  replaceCopy(target, fresh, old(target))
 }
 
 /** What `systemctl enable` does, for a machine that does not run yet: its first start starts the units. */

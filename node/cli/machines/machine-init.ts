@@ -39,7 +39,7 @@ while [ ! -e ${quoted(machine.wired)} ]; do sleep 0.02; done
 supervise() {
   local name=$1; shift
   while :; do
-    ${quoted(pause)} "/run/starts/$name" 2>> /var/log/supervisor.log
+    ${quoted(pause)} "/run/starts/$name" 2>> /var/log/supervisor.log || sleep 1
     "$@" >> "/var/log/$name.log" 2>&1
     echo "$name ended with status $?" >> /var/log/supervisor.log
   done

@@ -21,7 +21,7 @@ while [ ! -e '/h/m1/wired' ]; do sleep 0.02; done
 supervise() {
   local name=$1; shift
   while :; do
-    '/s/daemon/restart-pause.sh' "/run/starts/$name" 2>> /var/log/supervisor.log
+    '/s/daemon/restart-pause.sh' "/run/starts/$name" 2>> /var/log/supervisor.log || sleep 1
     "$@" >> "/var/log/$name.log" 2>&1
     echo "$name ended with status $?" >> /var/log/supervisor.log
   done
