@@ -62,6 +62,7 @@ export function upgradeRoutes({ store, clock, commit, upgrader, name }: UpgradeR
         isWished = others.length > 0
         return { version: build.version, machines: others.length, otherProcessors: otherProcessors(build, upgrader.machines()) }
       } finally {
+        station.release(wanted.hash)
         if (!isWished) await station.tidy(readWish(store)?.package.hash, false)
       }
     },

@@ -39,6 +39,8 @@ export class Station {
   readonly #folder: string
   /** The last attempt, once its end is known. */
   #ended: Attempt | undefined
+  /** Packages that somebody has sent, and that no wish names yet. */
+  readonly #offered = new Set<string>()
 
   /** `folder` is on disk and this one's alone. */
   constructor(build: Build, folder: string) {
@@ -59,13 +61,19 @@ export class Station {
     return isHash(hash) && existsSync(file) ? file : undefined
   }
 
-  /** Keeps a package that somebody sends; its name is what it is. */
+  /** Keeps a package that somebody sends; its name is what it is. No tidying removes it before its `release`. */
   async keep(stream: Readable): Promise<Package> {
     return this.#receive(async (file) => {
       const found = await write(stream, file)
+      this.#offered.add(found.hash)
       await rename(file, join(this.#folder, found.hash))
       return found
     })
+  }
+
+  /** A wish names the package that was sent by now, or none will. */
+  release(hash: string): void {
+    this.#offered.delete(hash)
   }
 
   /** Keeps the package that `fetch` writes into a file, if it is that one; false otherwise. */
@@ -135,7 +143,7 @@ export class Station {
   /** Removes what is not needed any more: packages but the one of this hash, and with `isOver` the version before. */
   async tidy(needed: string | undefined, isOver: boolean): Promise<void> {
     const names = await readdir(this.#folder).catch(ifMissing([]))
-    for (const name of names) if (isHash(name) && name !== needed) await rm(join(this.#folder, name), { force: true })
+    for (const name of names) if (isHash(name) && name !== needed && !this.#offered.has(name)) await rm(join(this.#folder, name), { force: true })
     if (isOver) await rm(`${installedPlace}.before`, { recursive: true, force: true })
   }
 }

@@ -43,6 +43,10 @@ describe('daemon / upgrading / station', () => {
     equal(await station.fetch(wanted, giving('forged')), false)
     equal(station.packageFile(wanted.hash), undefined)
     equal(await station.fetch(wanted, giving('wanted')), true)
+    // The upgrade before may end while a new package is examined.
+    await station.tidy(wanted.hash, false)
+    deepEqual(readdirSync(own).sort(), [wanted.hash, hashOf('package')].sort())
+    station.release(hashOf('package'))
     await station.tidy(wanted.hash, false)
     deepEqual(readdirSync(own), [wanted.hash])
     equal(station.packageFile('../attempt'), undefined)

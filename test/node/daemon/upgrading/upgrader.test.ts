@@ -79,6 +79,7 @@ class Fleet {
       packageFile: () => (machine.package ? 'here' : undefined),
       attempt: () => Promise.resolve(machine.attempt),
       keep: () => Promise.resolve(wanted),
+      release: () => undefined,
       describe: () => Promise.resolve(build('new')),
       fetch: (_, fetch) => fetch('').then((isHere) => (machine.package = isHere)),
       begin: ({ id, aim }) => {
