@@ -121,7 +121,8 @@ export class Aggregation {
     const known = this.#told.get(key)
     if (known !== undefined && nowMs - known.atMs < discoveryFreshMs) return known.answer
     const body = { contentType: '', bytes: () => Promise.resolve(new Uint8Array()) }
-    const call: Call = { method: 'GET', path, query: new URLSearchParams(), user: self, body, userAgent: 'shoal', signal: AbortSignal.timeout(discoveryWaitMs) }
+    const signal = AbortSignal.timeout(discoveryWaitMs)
+    const call: Call = { method: 'GET', path, query: new URLSearchParams(), user: self, body, userAgent: 'shoal', signal: () => signal }
     try {
       const answer = await answeredObject(await this.forward(service, call, 'application/json'))
       this.#told.set(key, { atMs: nowMs, answer })

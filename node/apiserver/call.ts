@@ -34,7 +34,8 @@ export interface Call {
   readonly userAgent: string
   /** As sent; only who repeats the request elsewhere looks at them. */
   readonly headers?: IncomingHttpHeaders
-  readonly signal: AbortSignal
+  /** Aborted when nobody waits for the answer any more. It is made when somebody asks for it. */
+  readonly signal: () => AbortSignal
   /** It comes from this daemon, over no connection that could break. */
   readonly isInProcess?: boolean
   readonly fence?: Fence | undefined

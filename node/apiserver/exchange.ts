@@ -33,8 +33,11 @@ export interface Exchange {
   readonly certificate: ClientCertificate | undefined
   /** What its connection is known by, see connectionOf. */
   readonly connection?: string
-  /** Aborted when the client goes away. */
-  readonly signal: AbortSignal
+  /**
+   * Aborted when the client goes away. It is no getter: V8 puts those of a literal among its old objects, where they keep the whole request
+   * in memory until all of the heap is collected.
+   */
+  signal(): AbortSignal
   /** Calls `tell` with the reason of that signal instead, without making one. One listener only. */
   onGone(tell: (reason: Error) => void): void
   /** The whole body. `arrived` is told of each part, and may throw to take no more. */
@@ -125,7 +128,7 @@ export function exchangeOfHttp1(request: IncomingMessage, response: ServerRespon
     headers: request.headers,
     certificate: isTls(socket) ? clientCertificate(socket) : undefined,
     connection: connectionOf(socket),
-    get signal() { return presence.signal },
+    signal: () => presence.signal,
     onGone: (tell) => presence.onGone(tell),
     body: (limitBytes, arrived) => readAll(request, limitBytes, arrived),
     pieces: () => piecesOf(request),
@@ -161,7 +164,7 @@ export function exchangeOfHttp2(stream: ServerHttp2Stream, headers: Http2Headers
     headers,
     certificate: socket !== undefined && isTls(socket) ? clientCertificate(socket) : undefined,
     ...(socket === undefined ? {} : { connection: connectionOf(socket) }),
-    get signal() { return presence.signal },
+    signal: () => presence.signal,
     onGone: (tell) => presence.onGone(tell),
     body: (limitBytes, arrived) => readAll(stream, limitBytes, arrived),
     pieces: () => piecesOf(stream),

@@ -34,7 +34,7 @@ export function inProcessTransport({ handler, storage, clock, record }: InProces
   const callOf = (request: ApiRequest, signal: AbortSignal): Call => {
     const value = bodyValue(request.body)
     return {
-      method: request.method, path: request.path, query: new URLSearchParams(request.query ?? {}), user, signal, isInProcess: true,
+      method: request.method, path: request.path, query: new URLSearchParams(request.query ?? {}), user, signal: () => signal, isInProcess: true,
       userAgent: user.name, fence: request.method === 'GET' ? undefined : fence?.(),
       body: { contentType: request.contentType ?? (request.body === undefined ? '' : 'application/json'), value, bytes: () => Promise.resolve(new Uint8Array()) },
     }

@@ -27,7 +27,7 @@ export async function repeatRequest(call: Call, { scheme, options }: Upstream, m
     accept: '*/*', 'user-agent': call.userAgent, ...(call.body.contentType === '' ? {} : { 'content-type': call.body.contentType }),
     ...requestHeaders(call.headers ?? {}), host: `${options.host}:${options.port}`, ...length, ...more,
   }
-  const answer = await send(scheme, { ...options, method: call.method, headers, agent: false, signal: call.signal, timeout: kubeletConnectTimeoutMs }, Readable.from(pieces))
+  const answer = await send(scheme, { ...options, method: call.method, headers, agent: false, signal: call.signal(), timeout: kubeletConnectTimeoutMs }, Readable.from(pieces))
   const { 'content-type': contentType = 'application/octet-stream', ...passed } = answerHeaders(answer.headers)
   return { kind: 'stream', code: answer.statusCode ?? 502, contentType: String(contentType), headers: passed, chunks: answer }
 }

@@ -104,7 +104,7 @@ export class DashboardDesk {
   }
 
   async #beginByCode(exchange: Exchange, code: string): Promise<number> {
-    const coming = await this.#codes.take(code, exchange.signal)
+    const coming = await this.#codes.take(code, exchange.signal())
     if (coming === undefined) return say(exchange, 401, 'This address has been used or is older than a minute. `shoal dashboard` makes another.')
     const issued = await this.#deps.tokens.issueSession(coming.user, coming.seconds)
     return issued === undefined ? say(exchange, 503, unsigned) : this.#show(exchange, issued.token, true)

@@ -117,7 +117,7 @@ export class Front {
     const limit = new TimeLimit(clock, isLongRunning(info) ? undefined : requestTimeoutMs)
     exchange.onGone((reason) => limit.abandon(reason))
     const body = bodyOf(exchange, (sizeBytes) => void held.push(room.take('bodies', user, sizeBytes)))
-    const call: Call = { method: exchange.method, path, query, user, body, userAgent: exchange.headers['user-agent'] ?? '', headers: exchange.headers, get signal() { return limit.signal } }
+    const call: Call = { method: exchange.method, path, query, user, body, userAgent: exchange.headers['user-agent'] ?? '', headers: exchange.headers, signal: () => limit.signal }
     try {
       if (!isLongRunning(info)) {
         // Who sends slowly keeps nobody else waiting: only what is there takes a place.
@@ -210,8 +210,8 @@ export class Front {
 
   /** A long answer takes room until the client has taken it in. Throws 429 if its user has too many of them. */
   #hold(exchange: Exchange, user: User, sizeBytes: number): void {
-    if (sizeBytes <= compressFromBytes || exchange.signal.aborted) return
-    exchange.signal.addEventListener('abort', this.#deps.room.take('answers', user, Math.min(sizeBytes, maxAnswerBytesWaiting)), { once: true })
+    if (sizeBytes <= compressFromBytes || exchange.signal().aborted) return
+    exchange.signal().addEventListener('abort', this.#deps.room.take('answers', user, Math.min(sizeBytes, maxAnswerBytesWaiting)), { once: true })
   }
 
   #respond(exchange: Exchange, user: User, code: number, headers: Headers, { sizeBytes, parts }: Rendered): void {
@@ -227,7 +227,7 @@ export class Front {
   }
 
   #refuse(exchange: Exchange, error: unknown, path: string): number {
-    if (exchange.signal.aborted) return 499
+    if (exchange.signal().aborted) return 499
     if (error instanceof PlainRefusal) {
       exchange.respond(error.code, { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-options': 'nosniff' }, [new TextEncoder().encode(error.message)])
       return error.code

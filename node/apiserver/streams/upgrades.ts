@@ -144,7 +144,7 @@ export class Upgrades {
     socket.on('close', () => gone.abort())
     const body = { contentType: '', bytes: () => Promise.resolve(new Uint8Array()) }
     const { pathname: path, searchParams: query } = asked.url
-    const answer = await this.#deps.handler.handle({ method: 'GET', path, query, user: asked.user, body, userAgent: request.headers['user-agent'] ?? '', signal: gone.signal }, asked.info)
+    const answer = await this.#deps.handler.handle({ method: 'GET', path, query, user: asked.user, body, userAgent: request.headers['user-agent'] ?? '', signal: () => gone.signal }, asked.info)
     this.#readings.handleUpgrade(request, socket, head, (webSocket) => void sendReading(webSocket, this.#deps.renderer, answer))
   }
 

@@ -10,6 +10,6 @@ export const log: Subresource = { group: '', resource: 'pods', subresource: 'log
 async function readLog(deps: SubresourceDeps, call: Call, { namespace, name }: SubresourceTarget): Promise<Answer> {
   const target = await logTarget(deps, namespace, name, call.query)
   if (target === undefined) return { kind: 'text', code: 204, contentType: 'text/plain', text: '' }
-  const answer = await fetchStream(target, call.signal)
+  const answer = await fetchStream(target, call.signal())
   return { kind: 'stream', code: 200, contentType: 'text/plain', chunks: answer }
 }

@@ -23,7 +23,7 @@ const allocations = '/shoal/allocations/'
 
 /** Commits what a call asks for and answers the revision, or `again`. */
 export async function commitGuarded(storage: Storage, guards: readonly Guard[], writes: readonly Write[], call: Call): Promise<number | 'again'> {
-  const result = await storage.commit({ conditions: guards.map((guard) => guard.condition), writes: signed(writes, call) }, call.signal)
+  const result = await storage.commit({ conditions: guards.map((guard) => guard.condition), writes: signed(writes, call) }, call.signal())
   if (result.kind === 'applied') return result.revision
   const guard = guards[result.condition]
   if (guard === undefined || guard.refused === 'again') return 'again'

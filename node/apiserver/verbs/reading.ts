@@ -18,7 +18,7 @@ export async function getObject(storage: Storage, call: Call, definition: Resour
   const version = readVersion(call.query.get('resourceVersion') ?? '')
   let stale: Staleness | undefined
   if (version === undefined) stale = await storage.fresh()
-  else await storage.reach(version, call.signal)
+  else await storage.reach(version, call.signal())
   const stored = storage.find(definition, namespace, name)
   if (stored === undefined) throw stale === undefined ? notFound(definition, name) : new NotInOldCopy(definition, name, stale)
   return { kind: 'object', code: 200, definition, bytes: stored.value, revision: stored.revision, stale }
@@ -27,7 +27,7 @@ export async function getObject(storage: Storage, call: Call, definition: Resour
 /** The verb list: a page, or all, of one version. */
 export async function listObjects(storage: Storage, call: Call, definition: ResourceDefinition, namespace: string): Promise<Answer> {
   const options = readListOptions(call.query, definition)
-  const view = await chooseView(storage, options, call.signal)
+  const view = await chooseView(storage, options, call.signal())
   const prefix = storage.prefix(definition, namespace)
   const after = view.after === undefined ? undefined : `${prefix}${view.after.split('/').map(encodeURIComponent).join('/')}`
   const read = (from: string | undefined, limit: number | undefined): RangeResult =>

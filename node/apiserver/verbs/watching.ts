@@ -27,7 +27,7 @@ export function watchObjects(deps: Rest, call: Call, definition: ResourceDefinit
   const options = name === '' ? asked : { ...asked, selection: { ...asked.selection, fields: fieldsOf(asked, name) } }
   const prefix = deps.storage.prefix(definition, namespace)
   const watcher = new Watcher(deps, definition, options, prefix, bookmarksOf(call, options))
-  return { kind: 'watch', definition, frames: watcher.frames(call.signal) }
+  return { kind: 'watch', definition, frames: watcher.frames(call.signal()) }
 }
 
 /** The fields that a watch of one object selects by. Rights were asked for under its name, so its selector may name no other. */

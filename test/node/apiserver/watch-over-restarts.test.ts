@@ -96,7 +96,7 @@ describe('apiserver / watches over a restart of the whole cluster', function () 
 
 function callOf(query: string, signal: AbortSignal): Call {
   return {
-    method: 'GET', path: '/api/v1/namespaces/default/configmaps', query: new URLSearchParams(query), user: { name: 'test', groups: [] }, userAgent: 'test', signal,
+    method: 'GET', path: '/api/v1/namespaces/default/configmaps', query: new URLSearchParams(query), user: { name: 'test', groups: [] }, userAgent: 'test', signal: () => signal,
     body: { contentType: '', bytes: () => Promise.resolve(new Uint8Array()) },
   }
 }

@@ -18,7 +18,7 @@ data:
 describe('apiserver / patching', () => {
   async function apply(fieldValidation: FieldValidation): Promise<readonly string[]> {
     const call: Call = {
-      method: 'PATCH', path: '', query: new URLSearchParams(), user: { name: 'ann', groups: [] }, userAgent: 'test', signal: AbortSignal.timeout(1_000),
+      method: 'PATCH', path: '', query: new URLSearchParams(), user: { name: 'ann', groups: [] }, userAgent: 'test', signal: () => AbortSignal.timeout(1_000),
       body: { contentType: 'application/apply-patch+yaml', bytes: () => Promise.resolve(Buffer.from(yaml)) },
     }
     const options = { dryRun: false, fieldManager: 'ann', force: false, fieldValidation }

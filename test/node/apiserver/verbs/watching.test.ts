@@ -111,7 +111,7 @@ describe('apiserver / watching', () => {
 
 function callOf(query: string, signal: AbortSignal): Call {
   return {
-    method: 'GET', path, query: new URLSearchParams(query), user: { name: 'test', groups: [] }, userAgent: 'test', signal,
+    method: 'GET', path, query: new URLSearchParams(query), user: { name: 'test', groups: [] }, userAgent: 'test', signal: () => signal,
     body: { contentType: '', bytes: () => Promise.resolve(new Uint8Array()) },
   }
 }
