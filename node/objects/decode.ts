@@ -1,6 +1,7 @@
 // Decoding: a JSON body becomes an object of a definition, as the reference server's typed decoding would leave it: wrong
 // types are refused with its messages, unknown fields are pruned and reported, zero values are written or left out as it
 // does, quantities and times get their canonical form. Kubernetes' defaults are not filled in here; each kind does that.
+import { setField } from './access.ts'
 import { definitionOfType, knownDefinition } from './fields.ts'
 import { keysOf } from './duplicates.ts'
 import { isObject } from './encoding.ts'
@@ -15,11 +16,31 @@ export type Decoded =
   | { readonly ok: true; readonly object: JsonObject; readonly unknownFields: readonly string[] }
   | { readonly ok: false; readonly message: string }
 
-/** What is known while descending: where we are in messages (no indexes) and in paths (with indexes). */
+/** Where we are while descending. Few bodies are wrong, so texts are made of it only for a message. */
 interface Place {
-  readonly struct: string
-  readonly fieldPath: string
-  readonly path: string
+  readonly above: Place | undefined
+  /** Of a field or a key; the index of an item. */
+  readonly name: string | number
+  /** Whose field it is; undefined for items and keys. */
+  readonly struct: Definition | undefined
+}
+
+/** With indexes and keys. */
+function pathOf(place: Place | undefined): string {
+  if (place === undefined) return ''
+  return typeof place.name === 'number' ? `${pathOf(place.above)}[${place.name}]` : join(pathOf(place.above), place.name)
+}
+
+/** The fields on the way, without indexes and keys. */
+function fieldsOf(place: Place | undefined): string {
+  if (place === undefined) return ''
+  return place.struct === undefined ? fieldsOf(place.above) : join(fieldsOf(place.above), String(place.name))
+}
+
+/** As the reference's messages name it: the innermost struct, and all fields on the way. */
+function goFieldOf(place: Place | undefined): string {
+  if (place === undefined) return '.'
+  return place.struct === undefined ? goFieldOf(place.above) : `${shortName(place.struct)}.${fieldsOf(place)}`
 }
 
 interface Findings {
@@ -36,7 +57,7 @@ interface Findings {
  */
 export function decodeTyped(body: JsonObject, definition: string, known?: JsonObject): Decoded {
   const findings: Findings = { mismatch: undefined, malformed: undefined, unknown: [] }
-  const object = decodeStruct(body, known, knownDefinition(definition), { struct: '', fieldPath: '', path: '' }, findings)
+  const object = decodeStruct(body, known, knownDefinition(definition), undefined, findings)
   const message = findings.malformed ?? findings.mismatch
   return message === undefined ? { ok: true, object, unknownFields: findings.unknown } : { ok: false, message }
 }
@@ -59,23 +80,24 @@ export function strictDecodingProblems(duplicates: readonly string[], unknown: r
 
 const join = (path: string, name: string): string => (path === '' ? name : `${path}.${name}`)
 
-function decodeStruct(body: JsonObject, known: Json | undefined, definition: Definition, place: Place, findings: Findings): JsonObject {
-  const given = new Map<string, Json>()
+function decodeStruct(body: JsonObject, known: Json | undefined, definition: Definition, place: Place | undefined, findings: Findings): JsonObject {
+  const { inOrder, byName } = layoutOf(definition)
+  const given: (Json | undefined)[] = inOrder.map(() => undefined)
   const before = isObject(known) ? known : undefined
-  for (const [name, value] of Object.entries(body)) {
-    const field = definition.fields.get(name)
-    if (field === undefined) {
+  for (const name of Object.keys(body)) {
+    const found = byName.get(name)
+    if (found === undefined) {
       // `null` of an unknown name is an unknown field as well.
-      findings.unknown.push(join(place.path, name))
+      findings.unknown.push(join(pathOf(place), name))
       continue
     }
-    const decoded = value === undefined || (value !== null && value === before?.[name]) ? value
-      : decodeValue(value, before?.[name], field.type, { struct: shortName(definition), fieldPath: join(place.fieldPath, name), path: join(place.path, name) }, findings)
-    if (decoded !== undefined) given.set(name, decoded)
+    const value = body[name]
+    const old = before?.[name]
+    given[found.at] = value === undefined || (value !== null && value === old) ? value : decodeValue(value, old, found.field.type, { above: place, name, struct: definition }, findings)
   }
   const object: { [name: string]: Json } = {}
-  for (const { field, absent } of orderedFields(definition)) {
-    const own = given.get(field.name)
+  for (const { field, absent, at } of inOrder) {
+    const own = given[at]
     const value = own === undefined ? absent : completeField(own, definition, field)
     if (value !== undefined) object[field.name] = value
   }
@@ -84,22 +106,29 @@ function decodeStruct(body: JsonObject, known: Json | undefined, definition: Def
 
 interface OrderedField {
   readonly field: FieldFacts
+  readonly at: number
   /** What stands there if nothing was given. All objects share it, and most fields of most objects are absent. */
   readonly absent: Json | undefined
 }
 
-const orders = new WeakMap<Definition, readonly OrderedField[]>()
+interface Layout {
+  readonly inOrder: readonly OrderedField[]
+  readonly byName: ReadonlyMap<string, OrderedField>
+}
+
+const layouts = new WeakMap<Definition, Layout>()
 const first = ['kind', 'apiVersion', 'metadata']
 
 /** Type and metadata first, then by name: equal objects have equal bytes. */
-function orderedFields(definition: Definition): readonly OrderedField[] {
-  const known = orders.get(definition)
+function layoutOf(definition: Definition): Layout {
+  const known = layouts.get(definition)
   if (known !== undefined) return known
   const rank = (field: FieldFacts): number => (definition.fields.has('metadata') && first.includes(field.name) ? first.indexOf(field.name) : first.length)
-  const ordered = [...definition.fields.values()].sort((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1))
-    .map((field): OrderedField => ({ field, absent: completeField(undefined, definition, field) }))
-  orders.set(definition, ordered)
-  return ordered
+  const inOrder = [...definition.fields.values()].sort((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1))
+    .map((field, at): OrderedField => ({ field, at, absent: completeField(undefined, definition, field) }))
+  const layout = { inOrder, byName: new Map(inOrder.map((one) => [one.field.name, one])) }
+  layouts.set(definition, layout)
+  return layout
 }
 
 function completeField(value: Json | undefined, definition: Definition, field: FieldFacts): Json | undefined {
@@ -129,7 +158,7 @@ const zeros = new WeakMap<Definition, JsonObject>()
 function zeroStruct(definition: Definition): JsonObject {
   const known = zeros.get(definition)
   if (known !== undefined) return known
-  const zero: JsonObject = Object.fromEntries(orderedFields(definition).flatMap(({ field, absent }) => (absent === undefined ? [] : [[field.name, absent]])))
+  const zero: JsonObject = Object.fromEntries(layoutOf(definition).inOrder.flatMap(({ field, absent }) => (absent === undefined ? [] : [[field.name, absent]])))
   zeros.set(definition, zero)
   return zero
 }
@@ -154,7 +183,7 @@ function decodeArray(value: Json, known: Json | undefined, type: FieldType & { r
   const before = Array.isArray(known) ? known : []
   const items: Json[] = []
   for (const [at, item] of value.entries()) {
-    const decoded = item !== null && item === before[at] ? item : decodeValue(item, before[at], type.of, { ...place, path: `${place.path}[${at}]` }, findings)
+    const decoded = item !== null && item === before[at] ? item : decodeValue(item, before[at], type.of, { above: place, name: at, struct: undefined }, findings)
     // A null among the items stands for a zero value, as in the reference.
     items.push(decoded ?? zeroOf(type.of))
   }
@@ -167,15 +196,10 @@ function decodeMap(value: Json, known: Json | undefined, type: FieldType & { rea
   const map: { [key: string]: Json } = {}
   for (const key of Object.keys(value).sort()) {
     const item = value[key]
-    const decoded = item === undefined ? undefined : decodeValue(item, before?.[key], type.of, { ...place, path: join(place.path, key) }, findings)
-    define(map, key, decoded ?? zeroOf(type.of))
+    const decoded = item === undefined ? undefined : decodeValue(item, before?.[key], type.of, { above: place, name: key, struct: undefined }, findings)
+    setField(map, key, decoded ?? zeroOf(type.of))
   }
   return map
-}
-
-/** Sets a key that a user chose; `__proto__` is an ordinary key here. */
-function define(map: { [key: string]: Json }, key: string, value: Json): void {
-  Object.defineProperty(map, key, { value, enumerable: true, configurable: true, writable: true })
 }
 
 function zeroOf(type: FieldType): Json {
@@ -195,7 +219,7 @@ const jsonKind = (value: Json): string => (Array.isArray(value) ? 'array' : type
 function mismatch(value: Json, type: FieldType | string, place: Place, findings: Findings): undefined {
   const wanted = typeof type === 'string' ? type : goType(type)
   const isNumber = typeof value === 'number' && (wanted.startsWith('int') || wanted === 'float64')
-  findings.mismatch ??= `json: cannot unmarshal ${isNumber ? `number ${value}` : jsonKind(value)} into Go struct field ${place.struct}.${place.fieldPath} of type ${wanted}`
+  findings.mismatch ??= `json: cannot unmarshal ${isNumber ? `number ${value}` : jsonKind(value)} into Go struct field ${goFieldOf(place)} of type ${wanted}`
   return undefined
 }
 
@@ -253,7 +277,7 @@ function decodeQuantity(value: Json, findings: Findings): Json | undefined {
 
 function decodeTime(value: Json, scalar: 'Time' | 'MicroTime', place: Place, findings: Findings): Json | undefined {
   if (typeof value !== 'string') {
-    findings.malformed ??= `json: cannot unmarshal ${jsonKind(value)} into Go struct field ${place.struct}.${place.fieldPath} of type string`
+    findings.malformed ??= `json: cannot unmarshal ${jsonKind(value)} into Go struct field ${goFieldOf(place)} of type string`
     return undefined
   }
   const parsed = parseTime(value, scalar)
