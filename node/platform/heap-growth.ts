@@ -7,7 +7,9 @@ import { type Clock, every, type Timer } from '../base/clock.ts'
 import { collectGarbage, largeHeapBytes } from './settling.ts'
 
 const largePercent = 30
-const busyPercent = 60
+/** What a busy thread's heap may grow by: a peer with 10,000 Pods stays below 400 MiB with it. */
+const busyBytes = 90 * 1024 * 1024
+const busyMostPercent = 150
 /** The main thread works for more than this share of its time. */
 const busyShare = 0.2
 const lookEveryMs = 10_000
@@ -16,8 +18,8 @@ const looksOfRest = 3
 
 /** By how many percent of what is in use a heap may grow; 0 leaves it to V8. */
 export function heapGrowth(usedBytes: number, utilization: number): number {
-  if (usedBytes >= largeHeapBytes) return largePercent
-  return utilization > busyShare ? busyPercent : 0
+  if (utilization > busyShare) return Math.max(largePercent, Math.min(busyMostPercent, Math.round((100 * busyBytes) / usedBytes)))
+  return usedBytes >= largeHeapBytes ? largePercent : 0
 }
 
 /** Tells when a burst of work is over: once, after a while of rest. */

@@ -7,7 +7,7 @@ import { Bursts, heapGrowth } from '../../../node/platform/heap-growth.ts'
 describe('platform / heap growth', () => {
   it('leaves small heaps to V8 while there is little to do, and gives room to others', () => {
     equal(heapGrowth(60 * 1024 * 1024, 0.01), 0)
-    equal(heapGrowth(60 * 1024 * 1024, 0.5), 60)
+    deepEqual([30, 90, 180, 900].map((mebibytes) => heapGrowth(mebibytes * 1024 * 1024, 0.5)), [150, 100, 50, 30])
     equal(heapGrowth(200 * 1024 * 1024, 0.01), 30)
   })
 
