@@ -34,6 +34,7 @@ import { systemClock } from './platform/clock.ts'
 import { adaptHeapGrowth } from './platform/heap-growth.ts'
 import { keepShells } from './platform/processes.ts'
 import { settle } from './platform/settling.ts'
+import { trimAllocator } from './platform/allocator/trimming.ts'
 import { stateDamaged } from './store/errors.ts'
 import { Journal } from './store/journal/journal.ts'
 import { openStore } from './store/level-store.ts'
@@ -275,10 +276,11 @@ class Daemon {
       return
     }
     const deps: MemberDeps = { clock, metrics, logger, random: seededRandom(seed), store, journal: this.#journal, peer, run: (part) => this.#run(part), farewell: () => void this.#farewell(peer) }
+    const trim = (): void => void trimAllocator(logger.child('daemon'))
     if (role === 'guest') {
       const { runGuest } = await import('./daemon/guest.ts')
       this.#lesser = await runGuest(deps, this.#options, this.#address)
-      settle()
+      settle(trim)
       peer.loaded()
       return
     }
@@ -289,7 +291,7 @@ class Daemon {
     // Clients and Pods are served now; none of them waits for these.
     const { runWorks } = await import('./daemon/works.ts')
     await runWorks(deps, api, this.#options.apiPort, objects)
-    settle()
+    settle(trim)
     const growth = adaptHeapGrowth(clock)
     this.#running.push({ start: () => Promise.resolve(), stop: () => Promise.resolve(growth.cancel()) })
     peer.loaded()

@@ -7,7 +7,7 @@ import { type Clock, every, type Timer } from '../base/clock.ts'
 import { collectGarbage, largeHeapBytes } from './settling.ts'
 
 const largePercent = 30
-/** What a busy thread's heap may grow by: a peer with 10,000 Pods stays below 400 MiB with it. */
+/** What a busy thread's heap may grow by. With a third of it a write took a tenth more processor time, and a peer with 10,000 Pods 20 MiB less. */
 const busyBytes = 90 * 1024 * 1024
 const busyMostPercent = 150
 /** The main thread works for more than this share of its time. */

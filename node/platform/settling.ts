@@ -22,19 +22,20 @@ const lookMs = 5_000
 /** From here on a heap has many objects that stay. */
 export const largeHeapBytes = 100 * 1024 * 1024
 
-/** Call once, when the thread has what it runs. */
-export function settle(): void {
+/** Call once, when the thread has what it runs. `collected` is called when it has given its memory back. */
+export function settle(collected?: () => void): void {
   setTimeout(keepCompiledCode, keepAfterMs).unref()
-  lookAfter(settledAfterMs - lookMs)
+  lookAfter(settledAfterMs - lookMs, collected)
 }
 
-function lookAfter(waitMs: number): void {
+function lookAfter(waitMs: number, collected: (() => void) | undefined): void {
   setTimeout(() => {
     const before = performance.eventLoopUtilization()
     setTimeout(() => {
       // Peers of one machine come to rest together. If all collected at once, the leader would be silent for long enough to be replaced.
-      if (performance.eventLoopUtilization(before).utilization <= restfulShare && !threadsWait()) collectGarbage()
-      else lookAfter(0)
+      if (performance.eventLoopUtilization(before).utilization > restfulShare || threadsWait()) return lookAfter(0, collected)
+      collectGarbage()
+      collected?.()
     }, lookMs).unref()
   }, waitMs).unref()
 }

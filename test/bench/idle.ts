@@ -6,9 +6,9 @@ import { BenchCluster, describeLoad } from './cluster.ts'
 import { answer, benchOptions, type Figure, rounded } from './figures.ts'
 import { timeUsed } from './parts/processor-time.ts'
 
-const bounds = { residentMiB: 180, cpuPercent: 1, sentKilobytesPerSecond: 1.5 } as const
-/** Of a cluster of `--home` with more peers, which probe each other. It holds for their mean: the leader has more to do for each of them. */
-const many = { fromPeers: 4, cpuPercent: 1.5 } as const
+const bounds = { residentMiB: 160, cpuPercent: 1, sentKilobytesPerSecond: 1.5 } as const
+/** Of a cluster of `--home` with more peers, which probe each other. The time holds for their mean: the leader has more to do for each of them. */
+const many = { fromPeers: 4, cpuPercent: 1.5, residentMiB: 180 } as const
 
 /** What a fresh cluster does once, such as making its first objects and giving back what starting has used, is over by then. */
 const settleMs = { full: 45_000, quick: 3_000 } as const
@@ -68,7 +68,7 @@ async function measure(cluster: BenchCluster, quick: boolean): Promise<readonly 
     if (first === undefined || last === undefined) return []
     const rates = [...last.sent].map(([address, bytes]) => (bytes - (first.sent.get(address) ?? 0)) / seconds / 1000)
     return [
-      { name: `${peer.name}: resident memory`, value: rounded(last.residentMiB), unit: 'MiB', atMost: bounds.residentMiB },
+      { name: `${peer.name}: resident memory`, value: rounded(last.residentMiB), unit: 'MiB', atMost: peers.length >= many.fromPeers ? many.residentMiB : bounds.residentMiB },
       { name: `${peer.name}: processor time`, value: rounded(((last.cpuTicks - first.cpuTicks) / ticksPerSecond / seconds) * 100), unit: '%', atMost: bounds.cpuPercent },
       { name: `${peer.name}: sent to one other peer`, value: rounded(Math.max(...rates)), unit: 'kB/s', atMost: bounds.sentKilobytesPerSecond },
     ]

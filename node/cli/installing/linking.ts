@@ -16,14 +16,14 @@ import { lineBytes, sourceNames } from '../../platform/source-positions.ts'
 /** Scripts, by name: the threads of every daemon. */
 const scripts = { daemon: 'node/start.ts', 'peer-thread': 'node/peer/thread/worker.ts', 'log-writer': 'node/store/log/log-writer.ts' } as const
 /** Modules, by name. */
-const modules = { start: 'node/start.ts', ingress: 'node/network/ingress/worker.ts' } as const
+const modules = { start: 'node/start.ts', ingress: 'node/network/ingress/worker.ts', trim: 'node/platform/allocator/trim-worker.ts' } as const
 
 /** Where processes and threads begin. */
 export const entries: readonly string[] = [...new Set([...Object.values(scripts), ...Object.values(modules)])]
 
 /** Threads, each with the file that a `Worker` is given. */
 const threads: readonly (readonly [source: string, file: string])[] = [
-  [scripts['peer-thread'], 'peer-thread.cjs'], [scripts['log-writer'], 'log-writer.cjs'], [modules.ingress, 'ingress.js'],
+  [scripts['peer-thread'], 'peer-thread.cjs'], [scripts['log-writer'], 'log-writer.cjs'], [modules.ingress, 'ingress.js'], [modules.trim, 'trim.js'],
 ]
 
 /** Programs that are kept: a daemon loads parts of its own long after it has started. */
@@ -127,7 +127,7 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
   const common: BuildOptions & { metafile: true; write: false } = {
     absWorkingDir: project, outdir: join(project, linkedFolder, 'linked'), tsconfigRaw: '{}', bundle: true, platform: 'node', target: 'node24', mainFields: ['module', 'main'],
     // Native parts are files of their own, and programs too.
-    external: ['classic-level/binding.js', 'msgpackr-extract', 'esbuild'],
+    external: ['classic-level/binding.js', 'msgpackr-extract', 'koffi', 'esbuild'],
     legalComments: 'none', sourcemap: 'external', sourcesContent: false, metafile: true, write: false, logLevel: 'silent',
   }
   const late = new Map<string, string>()
