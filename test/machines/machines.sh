@@ -1,6 +1,6 @@
 #!/bin/bash
-# Whole machines for tests: Debian with a kernel, systemd and firewall of its own, made from packages and run by qemu, also where there
-# is no /dev/kvm (then seven times slower). They reach each other and nothing else. Run as root.
+# Whole machines for tests: Debian with a kernel, systemd and firewall of its own, made from packages and run by qemu, which emulates
+# them (seven times slower) unless SHOAL_KVM=1 is set. They reach each other and nothing else. Run as root.
 #   machines.sh image               makes the files that all machines begin with, unless they are there
 #   machines.sh installed M IMAGE…  gives one a disk on which `shoal install --root` has put this checkout, and these archives of images
 #   machines.sh bundle ARCHIVE      makes the second disk of all machines, /dev/vda, of what `shoal bundle` has written
@@ -114,7 +114,8 @@ start() {
   tools
   net
   local m accelerator=tcg,thread=multi,tb-size=512 processor=Nehalem
-  if [ -w /dev/kvm ]; then accelerator=kvm processor=host; fi
+  # Only if asked for: inside a virtual machine /dev/kvm may open, and yet no guest boots.
+  if [ "${SHOAL_KVM:-}" = 1 ]; then accelerator=kvm processor=host; fi
   for m in "$@"; do
     [ -e "$m.disk" ] || disk_of "$m" root
     ip -n "$space" tuntap add "$m" mode tap 2> /dev/null || true
