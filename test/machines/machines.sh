@@ -133,6 +133,7 @@ start() {
   for m in "$@"; do
     until on "$m" true; do
       if grep -a 'Kernel panic' "$m.console" >&2; then exit 1; fi
+      if [ "$SECONDS" -gt 800 ]; then echo "$m has not booted; its console says:" >&2; tail "$m.console" >&2; exit 1; fi
       sleep 1
     done
   done
