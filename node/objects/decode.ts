@@ -23,12 +23,15 @@ interface Place {
   readonly name: string | number
   /** Whose field it is; undefined for items and keys. */
   readonly struct: Definition | undefined
+  /** Once somebody has asked: a deep place may have many unknown fields. */
+  path?: string
 }
 
 /** With indexes and keys. */
 function pathOf(place: Place | undefined): string {
   if (place === undefined) return ''
-  return typeof place.name === 'number' ? `${pathOf(place.above)}[${place.name}]` : join(pathOf(place.above), place.name)
+  place.path ??= typeof place.name === 'number' ? `${pathOf(place.above)}[${place.name}]` : join(pathOf(place.above), place.name)
+  return place.path
 }
 
 /** The fields on the way, without indexes and keys. */
