@@ -8,7 +8,7 @@ import { decodeObject, isObject, metadataOf } from '../objects/encoding.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
 import { withSharedOwners } from '../objects/shared-owners.ts'
 import { objectWithPartsOf } from '../objects/shared-parts.ts'
-import { atEndOfTurn } from '../platform/turn.ts'
+import { endOfTurn } from '../platform/turn.ts'
 import { storedVersionOf, withoutStoredVersion } from '../resources/custom/stored-version.ts'
 import type { ResourceDefinition } from '../resources/types.ts'
 import { waitedTooLong } from '../store/errors.ts'
@@ -148,7 +148,7 @@ export class Storage {
   async #begin(): Promise<Staleness | undefined> {
     // A round that failed is nobody else's trouble.
     await this.#running?.catch(() => undefined)
-    await new Promise<void>(atEndOfTurn)
+    await endOfTurn()
     this.#next = undefined
     this.#running = this.#barrier()
     return this.#running

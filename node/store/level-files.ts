@@ -7,7 +7,7 @@ import { StateMachine } from '../../protocol/state/machine.ts'
 import { slot } from '../../protocol/state/proposal-results.ts'
 import { MessageError } from '../../protocol/message/errors.ts'
 import { failureCode } from '../platform/failures.ts'
-import { atEndOfTurn } from '../platform/turn.ts'
+import { endOfTurn } from '../platform/turn.ts'
 import { ByteReader, ByteWriter } from './bytes.ts'
 import { directoryInUse, stateDamaged, stateUnwritable } from './errors.ts'
 import { decodeHeader, decodePast, encodeHeader, readResult, readRow, rebuildPast, writePast, writeResult, writeRow } from './row-codec.ts'
@@ -167,7 +167,7 @@ export async function writeChanges(database: StateDatabase, generation: number, 
   let count = 0
   for (const change of changes) {
     filling.take(change)
-    if (++count % changesPerTurn === 0) await new Promise<void>(atEndOfTurn)
+    if (++count % changesPerTurn === 0) await endOfTurn()
   }
   const current = new ByteWriter().count(generation).bytes(encodeHeader(header)).finish()
   await filling.batch.put(currentKey, current).write({ sync: true })

@@ -1,6 +1,6 @@
 // A long answer leaves in pieces: other requests are served between them, and no more of it is made than its client takes in.
 import { constants, crc32, deflateRawSync } from 'node:zlib'
-import { atEndOfTurn } from '../../platform/turn.ts'
+import { endOfTurn } from '../../platform/turn.ts'
 import type { Sink } from '../exchange.ts'
 import { answerPieceBytes } from '../limits.ts'
 
@@ -9,7 +9,7 @@ export async function pour(sink: Sink, parts: Iterable<Uint8Array>, isCompressed
   const pieces = inPieces(parts, answerPieceBytes)
   for (const piece of isCompressed ? gzipped(pieces) : pieces) {
     if (!await sink.write(piece)) return
-    await new Promise<void>(atEndOfTurn)
+    await endOfTurn()
   }
   sink.end()
 }

@@ -1,7 +1,7 @@
 // What is put off to the end of the turn runs once, after everything that was ready in the turn.
 import { deepEqual } from 'node:assert/strict'
 import { MessageChannel } from 'node:worker_threads'
-import { atEndOfTurn } from '../../../node/platform/turn.ts'
+import { atEndOfTurn, endOfTurn } from '../../../node/platform/turn.ts'
 
 describe('platform / turn', () => {
   it('ends after all messages that wait at a port, and before timers of the next turn', async () => {
@@ -16,5 +16,24 @@ describe('platform / turn', () => {
     await ended
     port1.close()
     deepEqual(seen, ['a', 'b', 'c', 'end'])
+  })
+
+  it('lets all who wait for the same end take each step together', async () => {
+    const steps: string[] = []
+    await Promise.all(['a', 'b'].map(async (name) => {
+      await endOfTurn()
+      steps.push(`${name}1`)
+      await Promise.resolve()
+      steps.push(`${name}2`)
+    }))
+    deepEqual(steps, ['a1', 'b1', 'a2', 'b2'])
+  })
+
+  it('gives who waits again the end of the next turn', async () => {
+    const seen: string[] = []
+    await endOfTurn()
+    atEndOfTurn(() => seen.push('next turn'))
+    await endOfTurn()
+    deepEqual(seen, ['next turn'])
   })
 })
