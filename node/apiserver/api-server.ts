@@ -22,6 +22,7 @@ import type { StateReader } from '../store/types.ts'
 import type { AdmissionOptions } from './admission/types.ts'
 import type { Fence } from './call.ts'
 import { Aggregation } from './aggregation.ts'
+import { Cohorts } from './flow/cohorts.ts'
 import { FlowControl } from './flow/flow-control.ts'
 import { Room } from './flow/room.ts'
 import { Handler } from './handler.ts'
@@ -66,6 +67,8 @@ export interface ApiServerDeps {
   readonly isGuest: IsGuest
   /** Without it all certificates of people count that an authority has signed. */
   readonly judgePerson?: JudgePerson
+  /** How long the main thread has waited for a processor in all its life. Without it processors never count as short. */
+  readonly mainWaitedMs?: () => number
   /** What paths of our own, such as `/shoal/peers`, answer to those who may read them. */
   readonly views?: { readonly [path: string]: () => Promise<JsonObject> }
 }
@@ -117,8 +120,9 @@ export class ApiServer implements Startable {
     this.#upgrades = new Upgrades({ front, handler, aggregation, rest, renderer, kubelets: deps.kubelets, logger: this.#logger })
     this.#inProcess = { handler, storage: this.storage, clock: deps.clock, record: clientRecorder(deps.metrics) }
     deps.metrics.lookUp(() => [lookedUp(unavailableServices, [...allObjects(rest, 'apiregistration.k8s.io', 'apiservices')].map((service) => [{ name: stringIn(service, 'metadata', 'name') }, isAway(service) ? 1 : 0]))])
+    const cohorts = new Cohorts(deps.clock, deps.mainWaitedMs ?? (() => 0))
     this.#listeners = options.addresses.map(() => new Listener(options.serving, {
-      serve: (exchange) => front.serve(exchange),
+      serve: (exchange) => cohorts.join().then(() => front.serve(exchange)),
       upgrade: (request, socket, head) => void this.#upgrades.handle(request, socket, head),
     }, connections))
   }

@@ -27,6 +27,11 @@ export const maxStrangers = 1_000
 export const strangerLifeMs = 120_000
 /** The same before TLS is done. */
 export const handshakeMostMs = 10_000
+/** If processors are short, requests that come in crowds wait so long for more. Twice as long saved no more than the noise hides. */
+export const cohortWaitMs = 2
+/** Processors are short if the main thread waited for one for more than this share of a span of at least this length. */
+export const shortageShare = 0.2
+export const shortageSpanMs = 100
 /** A request that is not a watch or a stream ends after this long with 504. */
 export const requestTimeoutMs = 60_000
 /** How long a read waits for this peer to reach the version that the client has seen; then 504. */

@@ -149,6 +149,8 @@ export class Storage {
     // A round that failed is nobody else's trouble.
     await this.#running?.catch(() => undefined)
     await endOfTurn()
+    // The requests of this turn begin only now. A tick comes when all of them have got as far as they can.
+    await new Promise<void>((resolve) => process.nextTick(resolve))
     this.#next = undefined
     this.#running = this.#barrier()
     return this.#running

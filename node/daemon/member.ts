@@ -13,6 +13,7 @@ import { authenticatedGroup, mastersGroup, nodesGroup } from '../identity/users.
 import type { Peer } from '../peer/peer.ts'
 import { judgeOfPeople } from '../peer/keys/issued.ts'
 import { giveVoteUp, type RemovalDeps, removeSelf } from '../peer/joining/removal.ts'
+import { mainThreadWait } from '../platform/processor-wait.ts'
 import { resources } from '../resources/registry.ts'
 import { AutoscalerHistory } from './autoscaler-history.ts'
 import { ClusterAccess } from './cluster-access.ts'
@@ -60,7 +61,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   let history: AutoscalerHistory | undefined
   const api = createApiServer(
     {
-      store: shown, agreed: concealing(peer.agreed, dataKey), resources, clock, random, metrics, kubelets: access, logger,
+      store: shown, agreed: concealing(peer.agreed, dataKey), resources, clock, random, metrics, kubelets: access, logger, mainWaitedMs: mainThreadWait(),
       ids: { uid: () => randomUUID(), suffix: (length) => nameSuffix(random.integer.bind(random), length) },
       tokenKeys: () => peer.keys.tokenVerifiers(), signToken: (keyId, input) => peer.signing.token(keyId, input), proxyCertificate: () => access.frontProxy(), isMember: (certificate) => isMember(store, certificate), judgePerson: judgeOfPeople(store, () => peer.keys.formerAuthorities()),
       isGuest: (node) => peer.peers().some((one) => one.name === node && one.role === 'guest'),

@@ -9,7 +9,6 @@ import { TLSSocket } from 'node:tls'
 import type { ClientCertificate } from '../../identity/authentication.ts'
 import { keyExchange } from '../../platform/key-exchange.ts'
 import { dropUnsigned } from '../../platform/tls-clients.ts'
-import { endOfTurn } from '../../platform/turn.ts'
 import { cannotListen } from '../errors.ts'
 import { clientCertificate, connectionOf, exchangeOfHttp1, exchangeOfHttp2 } from '../exchange.ts'
 import type { Exchange } from '../exchange.ts'
@@ -40,12 +39,14 @@ export class Listener {
       handshakeTimeout: handshakeMostMs, maxSessionMemory: 64, settings: { maxConcurrentStreams: 250, initialWindowSize: 1 << 20 },
     })
     const server = this.#server
-    // The requests of one turn take each step together, while its code is in the processor's caches: a write then costs this thread a third less.
-    const serve = (exchange: Exchange): void => void endOfTurn().then(() => handlers.serve(exchange))
-    server.on('request', (request: IncomingMessage, response: ServerResponse) => serve(exchangeOfHttp1(request, response)))
+    server.on('request', (request: IncomingMessage, response: ServerResponse) => {
+      void handlers.serve(exchangeOfHttp1(request, response))
+    })
     // Listening for `request` made Node add its compatibility layer for HTTP/2; streams are served directly instead.
     server.removeAllListeners('stream')
-    server.on('stream', (stream, headers) => serve(exchangeOfHttp2(stream, headers)))
+    server.on('stream', (stream, headers) => {
+      void handlers.serve(exchangeOfHttp2(stream, headers))
+    })
     server.on('upgrade', handlers.upgrade)
     server.on('connection', (socket: Socket) => {
       this.#track(socket)

@@ -1,0 +1,47 @@
+// Which requests begin together. The code of one request is more than a processor's caches hold, so those that take each step side by side
+// cost less, and they share their messages to other peers as well. Who may go first is the business of flow-control.ts.
+import { type Clock, delay } from '../../base/clock.ts'
+import { endOfTurn } from '../../platform/turn.ts'
+import { cohortWaitMs, shortageShare, shortageSpanMs } from '../limits.ts'
+
+export class Cohorts {
+  readonly #clock: Clock
+  readonly #waitedMs: () => number
+  #gathering: Promise<void> | undefined
+  /** Of the cohort that gathers, or else of the last. */
+  #size = 0
+  #look: { readonly atMs: number; readonly waitedMs: number; readonly isShort: boolean }
+
+  /** `waitedMs`: how long this thread has waited for a processor in all its life. */
+  constructor(clock: Clock, waitedMs: () => number) {
+    this.#clock = clock
+    this.#waitedMs = waitedMs
+    this.#look = { atMs: clock.bootMs(), waitedMs: waitedMs(), isShort: false }
+  }
+
+  /** Resolves when a request that has just arrived may begin: at the end of the turn, or a moment later if that saves scarce processor time. */
+  join(): Promise<void> {
+    if (this.#gathering === undefined) {
+      // One client alone would wait for nobody. And with a processor to spare, the wait would only make answers later.
+      this.#gathering = this.#gather(this.#size > 1 && this.#areProcessorsShort())
+      this.#size = 0
+    }
+    this.#size++
+    return this.#gathering
+  }
+
+  async #gather(waits: boolean): Promise<void> {
+    if (waits) await delay(this.#clock, cohortWaitMs)
+    await endOfTurn()
+    this.#gathering = undefined
+  }
+
+  #areProcessorsShort(): boolean {
+    const atMs = this.#clock.bootMs()
+    const last = this.#look
+    if (atMs - last.atMs < shortageSpanMs) return last.isShort
+    const waitedMs = this.#waitedMs()
+    this.#look = { atMs, waitedMs, isShort: waitedMs - last.waitedMs > (atMs - last.atMs) * shortageShare }
+    return this.#look.isShort
+  }
+}
