@@ -4,6 +4,7 @@ import { type Clock, delay } from '../../base/clock.ts'
 import { endOfTurn } from '../../platform/turn.ts'
 import { cohortWaitMs, shortageShare, shortageSpanMs } from '../limits.ts'
 
+/** The gate that all requests over HTTP pass before they are served. */
 export class Cohorts {
   readonly #clock: Clock
   readonly #waitedMs: () => number
