@@ -81,6 +81,8 @@ export class ClusterKeys {
   #sealedIndex: number | undefined
   /** Records as they were read the last time. */
   readonly #records = new Map<string, { readonly stored: StoredValue | undefined; readonly record: Json | undefined }>()
+  /** The box of each secret that was opened last, with what is in it. */
+  readonly #opened = new Map<VotersKey, { readonly box: string; readonly secret: string | undefined }>()
   #dataKeys: { readonly record: StoredValue; readonly keys: DataKeys | undefined } | undefined
 
   constructor(deps: ClusterKeysDeps, own: PeerKey, cluster: string) {
@@ -271,7 +273,10 @@ export class ClusterKeys {
 
   #open(key: VotersKey): string | undefined {
     const box = boxesOf(this.#record(key))[this.#own.peerId]
-    return box === undefined ? undefined : openSealed(this.#own, labelOf(this.#cluster, key), box)?.toString()
+    if (box === undefined) this.#opened.delete(key)
+    // Opening a box takes a millisecond, and each Pod has tokens.
+    else if (this.#opened.get(key)?.box !== box) this.#opened.set(key, { box, secret: openSealed(this.#own, labelOf(this.#cluster, key), box)?.toString() })
+    return this.#opened.get(key)?.secret
   }
 }
 
