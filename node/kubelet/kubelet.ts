@@ -392,7 +392,7 @@ class NodeKubelet implements Kubelet {
       this.#weights.changed()
       this.#logLinks.changed()
     }
-    for (const uid of changed) this.#workers.get(uid)?.wake()
+    for (const uid of changed) this.#workers.get(uid)?.listed(this.#relist.summaryOf(uid))
     for (const uid of all) if (!this.#workers.has(uid) && !this.#orphans.has(uid)) this.#removeOrphan(uid)
   }
 

@@ -8,6 +8,7 @@ import type { Runtime, RuntimeContainer, Sandbox } from './runtime/types.ts'
 import { podUidLabel } from './spec/configs.ts'
 import { relistBaseMs, relistBusyMs, relistEmptyMs, relistRest } from './limits.ts'
 import { containersRunning, relistPauseSeconds, relistSeconds } from './metrics.ts'
+import { runtimeSummary } from './view.ts'
 
 const containerStates: readonly RuntimeContainer['state'][] = ['created', 'running', 'exited', 'unknown']
 
@@ -24,18 +25,13 @@ export interface RelistDeps {
   readonly onChange: (changed: ReadonlySet<string>, all: ReadonlySet<string>) => void
 }
 
-/** What the runtime has of each Pod, as text to compare. */
-function summaryOf(sandboxes: readonly Sandbox[], containers: readonly RuntimeContainer[]): ReadonlyMap<string, string> {
-  const parts = new Map<string, string[]>()
-  const add = (uid: string | undefined, text: string): void => {
-    if (uid === undefined || uid === '') return
-    const list = parts.get(uid)
-    if (list === undefined) parts.set(uid, [text])
-    else list.push(text)
-  }
-  for (const each of sandboxes) add(each.podUid, `${each.id} ${each.ready}`)
-  for (const each of containers) add(each.labels[podUidLabel], `${each.id} ${each.state}`)
-  return new Map([...parts].map(([uid, list]) => [uid, list.sort().join('\n')]))
+/** The summary of each Pod of which the runtime has something, by uid. */
+function summariesOf(sandboxes: readonly Sandbox[], containers: readonly RuntimeContainer[]): ReadonlyMap<string, string> {
+  const sandboxesOf = Map.groupBy(sandboxes, (each) => each.podUid)
+  const containersOf = Map.groupBy(containers, (each) => each.labels[podUidLabel] ?? '')
+  const uids = new Set([...sandboxesOf.keys(), ...containersOf.keys()])
+  uids.delete('')
+  return new Map([...uids].map((uid) => [uid, runtimeSummary({ sandboxes: sandboxesOf.get(uid) ?? [], containers: containersOf.get(uid) ?? [] })]))
 }
 
 export class Relist {
@@ -111,6 +107,11 @@ export class Relist {
     return this.#before.has(podUid)
   }
 
+  /** What the runtime had of this Pod then, as `runtimeSummary` says it. */
+  summaryOf(podUid: string): string {
+    return this.#before.get(podUid) ?? ''
+  }
+
   async #list(): Promise<void> {
     const { clock, metrics, runtime } = this.#deps
     const startMs = clock.bootMs()
@@ -120,7 +121,7 @@ export class Relist {
       const sandboxes = await runtime.listSandboxes()
       // Containers end with their sandbox.
       const containers = sandboxes.length === 0 ? [] : await runtime.listContainers()
-      const now = summaryOf(sandboxes, containers)
+      const now = summariesOf(sandboxes, containers)
       this.#tookMs = clock.bootMs() - startMs
       metrics.histogram(relistSeconds).observe({}, this.#tookMs / 1000)
       for (const state of containerStates) metrics.gauge(containersRunning).set({ container_state: state }, containers.filter((each) => each.state === state).length)

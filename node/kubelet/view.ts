@@ -108,3 +108,8 @@ export function readySandbox(view: PodView): Sandbox | undefined {
 
 /** Whether no container of the Pod runs. */
 export const nothingRuns = (view: PodView): boolean => view.containers.every((each) => each.state !== 'running')
+
+/** The sandboxes and containers of one Pod with their states, as text to compare; empty if it has none. */
+export function runtimeSummary({ sandboxes, containers }: { readonly sandboxes: readonly Sandbox[]; readonly containers: readonly Pick<RuntimeContainerStatus, 'id' | 'state'>[] }): string {
+  return [...sandboxes.map(({ id, ready }) => `${id} ${ready}`), ...containers.map(({ id, state }) => `${id} ${state}`)].sort().join('\n')
+}

@@ -130,10 +130,10 @@ export function podStatus(view: PodView, context: StatusContext): PodStatus {
   }
 }
 
-/** Whether two statuses say the same. */
+/** Whether two statuses say the same. The API shows a time that is not set as null. */
 export const sameStatus = (left: Pod['status'], right: Pod['status']): boolean => stable(left) === stable(right)
 
 function stable(value: unknown): string {
   return JSON.stringify(value, (_, each: unknown) =>
-    typeof each === 'object' && each !== null && !Array.isArray(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each) ?? ''
+    typeof each === 'object' && each !== null && !Array.isArray(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each ?? undefined) ?? ''
 }

@@ -36,7 +36,7 @@ import { StatusWriter } from './status-writer.ts'
 import { podStatus } from './status.ts'
 import { terminationMessage } from './termination-message.ts'
 import { PodTimes } from './times.ts'
-import { containersOf, identityOf, readySandbox, specOf } from '../view.ts'
+import { containersOf, identityOf, readySandbox, runtimeSummary, specOf } from '../view.ts'
 import type { Eviction, PodView } from '../view.ts'
 
 export interface WorkerDeps extends EndingDeps {
@@ -84,6 +84,8 @@ export class PodWorker {
   #failures = 0
   #refreshedMs: number
   #view: PodView | undefined
+  /** What the runtime had of the Pod when the last pass made its plan. */
+  #planned: string | undefined
   #reported: { readonly view: PodView; readonly plan: PodPlan } | undefined
   #evicted: Eviction | undefined
   /** What it wrote is gone, because it has ended. */
@@ -179,6 +181,11 @@ export class PodWorker {
     this.wake()
   }
 
+  /** A listing of the runtime shows a change. Most are the worker's own doing, and it has seen them. */
+  listed(summary: string): void {
+    if (summary !== this.#planned) this.wake()
+  }
+
   /** Look again soon. */
   wake(): void {
     this.#dirty = true
@@ -226,6 +233,7 @@ export class PodWorker {
   }
 
   async #pass(): Promise<void> {
+    this.#planned = undefined
     const held = await this.#deps.guard.held(this.#pod)
     if (this.#gone || this.#pod.metadata.deletionTimestamp !== undefined) {
       this.#busy = true
@@ -233,6 +241,7 @@ export class PodWorker {
       return
     }
     const found = await this.#look()
+    this.#planned = runtimeSummary(found)
     const { refusal: refused, waitMs } = await this.#deps.admitter.decide(found, this.#noStarts.signal)
     if (waitMs !== undefined) {
       this.#busy = false

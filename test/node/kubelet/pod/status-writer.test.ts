@@ -47,6 +47,11 @@ describe('kubelet / pod / status writer', () => {
     await writer.flush()
     equal(patches.length, 1)
   })
+  it('knows its own status again though the API shows a time that is not set as null', () => {
+    writer.set({ conditions: [{ type: 'Ready', status: 'False' }] })
+    const shown = (status: string): Pod => JSON.parse(JSON.stringify({ ...pod, status: { conditions: [{ lastProbeTime: null, status, type: 'Ready' }] } }))
+    deepEqual([writer.isLast(shown('False')), writer.isLast(shown('True'))], [true, false])
+  })
   it('reads again after a conflict', async () => {
     await api.send({ method: 'PATCH', path: '/api/v1/namespaces/default/pods/web', contentType: 'application/merge-patch+json', body: { metadata: { labels: { a: 'b' } } } })
     writer.set({ phase: 'Running' })

@@ -31,6 +31,23 @@ describe('kubelet / pod / worker', () => {
     await bench.until('it is out', 'web', (pod) => pod?.status?.containerStatuses?.[0]?.ready === false, 200)
   })
 
+  it('looks at the runtime once a step, and not again for what it has done itself', async () => {
+    const list = bench.runtime.listSandboxes.bind(bench.runtime)
+    let looks = 0
+    let listings = 0
+    bench.runtime.listSandboxes = (podUid) => {
+      if (podUid === undefined) listings++
+      else looks++
+      return list(podUid)
+    }
+    await bench.create('web')
+    await bench.until('it runs', 'web', (pod) => pod?.status?.phase === 'Running', 0)
+    const before = listings
+    await bench.until('two more listings', 'web', () => listings > before + 1, 200)
+    // Before the sandbox, before the container, and after it.
+    equal(looks, 3)
+  })
+
   it('restarts what fails its liveness probe, and tells why', async () => {
     bench.runtime.exec = () => Promise.resolve(result(1, 'dead'))
     await bench.create('web', { containers: [named('main', { livenessProbe: { exec: { command: ['check'] }, periodSeconds: 1, failureThreshold: 2 } })] })
