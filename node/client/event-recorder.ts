@@ -1,16 +1,17 @@
 // The event recorder tells people what a part of the daemon did to an object, as Event objects. Equal events of ten minutes
 // become one Event with a count, and an object that causes too many is cut short: events must never be a load of their own.
-// Sending happens in the background; an event that cannot be sent is dropped and counted, never retried for long.
+// Sending happens in the background, and in batches if events are many; an event that cannot be sent is dropped and counted, never retried for long.
 // Source: Kubernetes API reference, Event; the folding follows what `kubectl describe` expects (count, firstTimestamp, lastTimestamp).
+import { required } from '../../protocol/base/assert.ts'
 import { BoundedQueue } from '../../protocol/base/bounded-queue.ts'
 import type { Random } from '../../protocol/base/random.ts'
-import { type Clock, timestamp } from '../base/clock.ts'
+import { type Clock, delay, timestamp } from '../base/clock.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Metrics } from '../base/metrics.ts'
 import type { Event, ObjectReference } from '../objects/generated/core-v1.ts'
 import type { Client } from './client.ts'
 import { isNotFound } from './errors.ts'
-import { eventBurst, eventQueueCapacity, eventRefillMs, eventSeriesLifeMs, eventSeriesRemembered } from './limits.ts'
+import { eventBatchBurst, eventBatchMost, eventBatchRefillMs, eventBurst, eventQueueCapacity, eventRefillMs, eventSeriesLifeMs, eventSeriesRemembered } from './limits.ts'
 import { eventsDropped } from './metrics.ts'
 import { events, groupVersion, type ResourceType } from './resource-types.ts'
 import type { ApiObject } from './types.ts'
@@ -40,10 +41,20 @@ interface Series {
   readonly lastMs: number
 }
 
+interface Queued {
+  /** Of its series. */
+  readonly key: string
+  readonly event: Event
+}
+
 interface Allowance {
   readonly tokens: number
   readonly atMs: number
 }
+
+/** The tokens of a bucket that holds `most` and gets one each `refillMs`; a new one is full. */
+const tokensAt = (known: Allowance | undefined, nowMs: number, most: number, refillMs: number): number =>
+  (known === undefined ? most : Math.min(most, known.tokens + (nowMs - known.atMs) / refillMs))
 
 /** Records events of `component` (as `kubectl describe` shows under From), on `host` when it is tied to one. */
 export function createEventRecorder(deps: EventRecorderDeps, component: string, host?: string): EventRecorder {
@@ -60,9 +71,10 @@ class Recorder implements EventRecorder {
   readonly #deps: EventRecorderDeps
   readonly #component: string
   readonly #host: string | undefined
-  readonly #queue = new BoundedQueue<{ readonly key: string; readonly event: Event }>(eventQueueCapacity)
+  readonly #queue = new BoundedQueue<Queued>(eventQueueCapacity)
   readonly #series = new Map<string, Series>()
   readonly #allowances = new Map<string, Allowance>()
+  #batches: Allowance | undefined
   #lastName = 0n
   #isSending = false
 
@@ -123,8 +135,7 @@ class Recorder implements EventRecorder {
 
   #allowed(key: string): boolean {
     const nowMs = this.#deps.clock.bootMs()
-    const known = this.#allowances.get(key) ?? { tokens: eventBurst, atMs: nowMs }
-    const tokens = Math.min(eventBurst, known.tokens + (nowMs - known.atMs) / eventRefillMs)
+    const tokens = tokensAt(this.#allowances.get(key), nowMs, eventBurst, eventRefillMs)
     this.#allowances.delete(key)
     this.#allowances.set(key, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs: nowMs })
     forgetOldest(this.#allowances, eventSeriesRemembered)
@@ -133,24 +144,41 @@ class Recorder implements EventRecorder {
 
   async #send(): Promise<void> {
     this.#isSending = true
-    const client = this.#deps.client.resource(events)
-    for (let item = this.#queue.shift(); item !== undefined; item = this.#queue.shift()) {
-      const { event } = item
-      try {
-        if (event.count === 1) {
-          await client.create(event)
-        } else {
-          const body = { count: event.count, lastTimestamp: event.lastTimestamp }
-          await client.patch(event.metadata.name ?? '', event.metadata.namespace, body)
-        }
-      } catch (error) {
-        // The Event that the series counts on may have expired, or was never written: the next one starts a new series.
-        this.#series.delete(item.key)
-        this.#dropped('refused')
-        if (!isNotFound(error)) this.#deps.logger.debug('an event was not recorded', { reason: event.reason, error })
-      }
+    while (this.#queue.length > 0) {
+      await this.#turn()
+      // The counts of one series go in order.
+      await Promise.all([...Map.groupBy(this.#batch(), ({ key }) => key)].map(async ([key, series]) => {
+        for (const { event } of series) await this.#write(key, event)
+      }))
     }
     this.#isSending = false
+  }
+
+  /** Resolves when the next batch may go. */
+  async #turn(): Promise<void> {
+    const { clock } = this.#deps
+    if (this.#queue.length >= eventBatchMost) return
+    const nowMs = clock.bootMs()
+    const tokens = tokensAt(this.#batches, nowMs, eventBatchBurst, eventBatchRefillMs) - 1
+    this.#batches = { tokens, atMs: nowMs }
+    if (tokens < 0) await delay(clock, -tokens * eventBatchRefillMs)
+  }
+
+  #batch(): readonly Queued[] {
+    return Array.from({ length: Math.min(this.#queue.length, eventBatchMost) }, () => required(this.#queue.shift(), 'an event that waits'))
+  }
+
+  async #write(key: string, event: Event): Promise<void> {
+    const client = this.#deps.client.resource(events)
+    try {
+      if (event.count === 1) await client.create(event)
+      else await client.patch(event.metadata.name ?? '', event.metadata.namespace, { count: event.count, lastTimestamp: event.lastTimestamp })
+    } catch (error) {
+      // The Event that the series counts on may have expired, or was never written: the next one starts a new series.
+      this.#series.delete(key)
+      this.#dropped('refused')
+      if (!isNotFound(error)) this.#deps.logger.debug('an event was not recorded', { reason: event.reason, error })
+    }
   }
 
   #dropped(cause: 'rate' | 'queue' | 'refused'): void {

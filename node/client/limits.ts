@@ -22,6 +22,16 @@ export const eventSeriesLifeMs = 10 * 60_000
 export const eventBurst = 25
 export const eventRefillMs = 30_000
 
+/**
+ * Batches of events that one recorder may send in a row; after them, one each `eventBatchRefillMs`, with all events that wait. Writes that
+ * are agreed together cost a third each, and four of ten writes for a new Pod are events. Longer: people see events of a burst later.
+ */
+export const eventBatchBurst = 20
+export const eventBatchRefillMs = 1_000
+
+/** Events in one batch. A full one waits for nothing but the one before it. */
+export const eventBatchMost = 64
+
 /** Longest line of a watch stream over HTTP; a longer one ends the watch with an error. */
 export const watchLineMostBytes = 8 * 1024 * 1024
 

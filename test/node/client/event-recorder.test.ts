@@ -5,6 +5,7 @@ import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { createEventRecorder, type EventRecorder } from '../../../node/client/event-recorder.ts'
+import { eventBatchBurst, eventBatchMost, eventBatchRefillMs } from '../../../node/client/limits.ts'
 import type { Event } from '../../../node/objects/generated/core-v1.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { FakeApi, settle } from '../../support/fake-api.ts'
@@ -71,6 +72,47 @@ describe('client / event recorder', () => {
     recorder.event(pod, 'Normal', 'Many', 'One more.')
     await settle()
     assert.equal(all().length, 26)
+  })
+
+  describe('with many events', () => {
+    const tell = (number: number): void => recorder.event({ ...pod, name: `p${number}` }, 'Normal', 'Up', 'Up.')
+    beforeEach(async () => {
+      for (let i = 0; i < eventBatchBurst; i++) {
+        tell(i)
+        await settle()
+        assert.equal(all().length, i + 1)
+      }
+    })
+
+    it('sends what has gathered once a second, and at once again after a quiet time', async () => {
+      for (let second = 0; second < 3; second++) {
+        for (let i = 0; i < 5; i++) tell(100 + second * 5 + i)
+        api.clock.advance(eventBatchRefillMs - 1)
+        await settle()
+        assert.equal(all().length, eventBatchBurst + second * 5)
+        api.clock.advance(1)
+        await settle()
+        assert.equal(all().length, eventBatchBurst + second * 5 + 5)
+      }
+      api.clock.advance(eventBatchRefillMs)
+      tell(200)
+      await settle()
+      assert.equal(all().length, eventBatchBurst + 16)
+    })
+
+    it('lets full batches follow each other without a pause', async () => {
+      for (let i = 0; i < 3 * eventBatchMost; i++) tell(100 + i)
+      api.clock.advance(eventBatchRefillMs)
+      await settle()
+      assert.equal(all().length, eventBatchBurst + 3 * eventBatchMost)
+    })
+
+    it('counts a series rightly within one batch', async () => {
+      for (let i = 0; i < 3; i++) tell(100)
+      api.clock.advance(eventBatchRefillMs)
+      await settle()
+      assert.deepEqual(all().filter((one) => one.involvedObject.name === 'p100').map((one) => one.count), [3])
+    })
   })
 
   it('files events of cluster-scoped objects under default', async () => {
