@@ -10,27 +10,34 @@ const largePercent = 30
 /** What a busy thread's heap may grow by. With a third of it a write took a tenth more processor time, and a peer with 10,000 Pods 20 MiB less. */
 const busyBytes = 90 * 1024 * 1024
 const busyMostPercent = 150
-/** The main thread works for more than this share of its time. */
+const lookEveryMs = 1_000
+/** The main thread is busy if it has worked for more than this share of so many looks. */
 const busyShare = 0.2
-const lookEveryMs = 10_000
+const looksOfWork = 10
 /** So many looks without much to do: a burst is over, and the next one does not follow at once. */
-const looksOfRest = 3
+const looksOfRest = 20
 
 /** By how many percent of what is in use a heap may grow; 0 leaves it to V8. */
-export function heapGrowth(usedBytes: number, utilization: number): number {
-  if (utilization > busyShare) return Math.max(largePercent, Math.min(busyMostPercent, Math.round((100 * busyBytes) / usedBytes)))
+export function heapGrowth(usedBytes: number, isInBurst: boolean): number {
+  if (isInBurst) return Math.max(largePercent, Math.min(busyMostPercent, Math.round((100 * busyBytes) / usedBytes)))
   return usedBytes >= largeHeapBytes ? largePercent : 0
 }
 
-/** Tells when a burst of work is over: once, after a while of rest. */
+/**
+ * Tells when a burst of work begins and ends. A pause does not end it: V8 collects in pauses, and sets its next limit by the rule of that
+ * moment. By its own rule it would meet the next requests with a collection every second.
+ */
 export class Bursts {
+  readonly #latest: number[] = []
   #looksLeft = 0
 
-  /** How busy the thread was since the last look. */
-  isOver(utilization: number): boolean {
-    if (utilization > busyShare) this.#looksLeft = looksOfRest
-    else if (this.#looksLeft > 0) return --this.#looksLeft === 0
-    return false
+  /** `utilization`: how busy the thread was since the last look. A burst is `over` once. */
+  look(utilization: number): 'on' | 'over' | 'none' {
+    if (this.#latest.push(utilization) > looksOfWork) this.#latest.shift()
+    if (this.#latest.reduce((sum, one) => sum + one, 0) > busyShare * looksOfWork) this.#looksLeft = looksOfRest
+    else if (this.#looksLeft === 0) return 'none'
+    else this.#looksLeft--
+    return this.#looksLeft === 0 ? 'over' : 'on'
   }
 }
 
@@ -38,11 +45,15 @@ export class Bursts {
 export function adaptHeapGrowth(clock: Clock): Timer {
   const bursts = new Bursts()
   let before: EventLoopUtilization = performance.eventLoopUtilization()
+  let looks = 0
+  let percent = 0
   return every(clock, lookEveryMs, () => {
-    const now = performance.eventLoopUtilization()
-    const { utilization } = performance.eventLoopUtilization(now, before)
-    before = now
-    setFlagsFromString(`--heap-growing-percent=${heapGrowth(getHeapStatistics().used_heap_size, utilization)}`)
-    if (bursts.isOver(utilization)) collectGarbage()
+    const burst = bursts.look(performance.eventLoopUtilization(before).utilization)
+    // With a flag that is not as usual, V8 refuses the compiled code that a start loads and keeps.
+    const wanted = ++looks < looksOfWork ? 0 : heapGrowth(getHeapStatistics().used_heap_size, burst === 'on')
+    if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`)
+    percent = wanted
+    if (burst === 'over') collectGarbage()
+    before = performance.eventLoopUtilization()
   })
 }

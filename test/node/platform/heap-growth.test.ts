@@ -6,15 +6,24 @@ import { Bursts, heapGrowth } from '../../../node/platform/heap-growth.ts'
 
 describe('platform / heap growth', () => {
   it('leaves small heaps to V8 while there is little to do, and gives room to others', () => {
-    equal(heapGrowth(60 * 1024 * 1024, 0.01), 0)
-    deepEqual([30, 90, 180, 900].map((mebibytes) => heapGrowth(mebibytes * 1024 * 1024, 0.5)), [150, 100, 50, 30])
-    equal(heapGrowth(200 * 1024 * 1024, 0.01), 30)
+    equal(heapGrowth(60 * 1024 * 1024, false), 0)
+    deepEqual([30, 90, 180, 900].map((mebibytes) => heapGrowth(mebibytes * 1024 * 1024, true)), [150, 100, 50, 30])
+    equal(heapGrowth(200 * 1024 * 1024, false), 30)
   })
 
-  it('a burst is over once, after half a minute of rest', () => {
+  /** The seconds in which the answer changes, for spans of so many seconds with so much work. */
+  function changes(...spans: (readonly [number, number])[]): readonly string[] {
     const bursts = new Bursts()
-    const over = [0, 0.5, 0, 0.3, ...Array(14).fill(0.01)].map((utilization) => bursts.isOver(utilization))
-    deepEqual(over.flatMap((isOver, look) => (isOver ? [look] : [])), [6])
+    const answers = spans.flatMap(([seconds, utilization]) => Array.from({ length: seconds }, () => bursts.look(utilization)))
+    return answers.flatMap((answer, at) => (answer === (answers[at - 1] ?? 'none') ? [] : [`${at + 1} ${answer}`]))
+  }
+
+  it('a burst begins within seconds, outlasts a pause, and is over once, after about half a minute of rest', () => {
+    deepEqual(changes([15, 0], [10, 0.9], [20, 0], [5, 0.9], [60, 0]), ['18 on', '77 over', '78 none'])
+  })
+
+  it('a collection or a long list now and then is no burst', () => {
+    deepEqual(changes([1, 1], [9, 0.01], [1, 1], [30, 0.01]), [])
   })
 
   it('collecting gives back the room for young objects', () => {
