@@ -44,7 +44,8 @@ export interface OpenSegment {
   readonly checksum: number
 }
 
-const zeros = Buffer.alloc(1024 * 1024)
+/** Linux caches a file in pieces as large as the writes that made it, and each sync walks a whole piece: with 1 MiB a sync took half as long again. */
+const zeros = Buffer.alloc(64 * 1024)
 
 /** Pieces in which a segment is filled ahead. */
 const pieces = 16
