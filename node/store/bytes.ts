@@ -21,7 +21,7 @@ const mostSpare = 4
 const leastBytes = 4 * 1024
 const mostBytes = 1024 * 1024
 
-/** Grows as needed. After `finish` it is used no more. */
+/** Grows as needed. After `finish` or `release` it is used no more. */
 export class ByteWriter {
   #scratch: Scratch | undefined = spare.pop() ?? scratchOf(leastBytes)
   #length = 0
@@ -84,11 +84,16 @@ export class ByteWriter {
 
   /** What was written, as a copy that owns its memory, so that it can be transferred. */
   finish(): Uint8Array<ArrayBuffer> {
+    const written = this.#open.bytes.slice(0, this.#length)
+    this.release()
+    return written
+  }
+
+  /** Leaves its memory to the next writer: nobody may read what `written` gave any more. */
+  release(): void {
     const scratch = this.#open
     this.#scratch = undefined
-    const written = scratch.bytes.slice(0, this.#length)
     if (spare.length < mostSpare && scratch.bytes.length <= mostBytes) spare.push(scratch)
-    return written
   }
 
   get #open(): Scratch {

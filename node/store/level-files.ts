@@ -139,11 +139,10 @@ const changesPerTurn = 256
 
 type Batch = ReturnType<StateDatabase['batch']>
 
-/** A batch that is filled through one piece of memory: it copies what it is given. */
+/** A batch that is being filled. It copies what it is given. */
 class Filling {
   batch: Batch
   readonly #prefix: string
-  readonly #out = new ByteWriter()
 
   constructor(database: StateDatabase, prefix: string) {
     this.batch = database.batch()
@@ -155,9 +154,10 @@ class Filling {
       this.batch = this.batch.del(this.#prefix + key)
       return
     }
-    this.#out.clear()
-    writeStorable(this.#out, value)
-    this.batch = this.batch.put(this.#prefix + key, this.#out.written())
+    const out = new ByteWriter()
+    writeStorable(out, value)
+    this.batch = this.batch.put(this.#prefix + key, out.written())
+    out.release()
   }
 }
 

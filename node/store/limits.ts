@@ -56,8 +56,11 @@ export const checkpointEntries = 64
 /** So many of these hashes are kept; older ones are forgotten. */
 export const keptCheckpoints = 64
 
-/** Entries of the journal in one frame, before compression. Larger: fewer bytes on disk; smaller: less memory for who reads. */
-export const journalFrameBytes = 1024 * 1024
+/**
+ * Entries of the journal in one frame, before compression. Larger: fewer bytes on disk; smaller: less memory for who reads. With the
+ * entry that fills it, a frame should fit the 1 MiB that writers pass on to each other (bytes.ts).
+ */
+export const journalFrameBytes = 896 * 1024
 
 /** A file whose frames are smaller than this on average is written anew in large ones once it is full. */
 export const journalFrameLeastBytes = 32 * 1024

@@ -24,16 +24,32 @@ const mostCharacters = 200
 
 const cut = (text: string): string => text.slice(0, mostCharacters)
 
-/** The author as it is written. */
-export function encodeAuthor({ user, agent, command, session }: Author): Uint8Array {
-  return encoder.encode(JSON.stringify({ user: cut(user), agent: cut(agent), ...(command === undefined ? {} : { command: cut(command) }), ...(session === undefined ? {} : { session: cut(session) }) }))
+/** Where writes are many, most have the author of the one before, and each peer reads it and writes it into its journal. */
+let lastWritten: { readonly author: Author; readonly bytes: Uint8Array } | undefined
+let lastRead: typeof lastWritten
+
+const isSame = (a: Author, b: Author): boolean => a.user === b.user && a.agent === b.agent && a.command === b.command && a.session === b.session
+
+/** The author as it is written. The bytes are shared and must not be changed. */
+export function encodeAuthor(author: Author): Uint8Array {
+  if (lastWritten === undefined || !isSame(lastWritten.author, author)) lastWritten = { author, bytes: encoder.encode(textOf(author)) }
+  return lastWritten.bytes
 }
+
+const textOf = ({ user, agent, command, session }: Author): string =>
+  JSON.stringify({ user: cut(user), agent: cut(agent), ...(command === undefined ? {} : { command: cut(command) }), ...(session === undefined ? {} : { session: cut(session) }) })
 
 /** What a transaction has besides, so that journals know who made it. */
 export const authorWrite = (author: Author): Write => ({ kind: 'put', key: authorKey, value: encodeAuthor(author), terminating: false })
 
 /** What `encodeAuthor` wrote; what is missing is empty. */
 export function decodeAuthor(bytes: Uint8Array): Author {
+  // A copy: the bytes may be part of a whole frame.
+  if (lastRead === undefined || Buffer.compare(lastRead.bytes, bytes) !== 0) lastRead = { author: authorIn(bytes), bytes: new Uint8Array(bytes) }
+  return lastRead.author
+}
+
+function authorIn(bytes: Uint8Array): Author {
   const value: unknown = JSON.parse(decoder.decode(bytes))
   const text = (name: string): string | undefined => {
     const found: unknown = typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined

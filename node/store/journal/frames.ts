@@ -65,6 +65,7 @@ export async function packFrames(entries: Iterable<JournalEntry> | AsyncIterable
     if (out.length >= journalFrameBytes) await close()
   }
   if (out.length > 0) await close()
+  out.release()
   return Buffer.concat(frames)
 }
 
