@@ -84,18 +84,32 @@ export class Storage {
 
   /** The object of stored bytes as the kind shows it; shared and frozen. `previous` are the bytes that they replaced. Throws ConversionNeeded. */
   decode(definition: ResourceDefinition, stored: { readonly value: Uint8Array; readonly revision: number }, previous?: Uint8Array): JsonObject {
-    const known = this.#decoded.get(stored.value)
+    const known = this.#known(definition, stored.value)
+    if (known !== undefined) return known
+    const object = this.#parse(definition, stored, previous === undefined ? undefined : this.#known(definition, previous))
+    this.#decoded.set(stored.value, { definition, object })
+    return object
+  }
+
+  /** The same for an object that is about to be replaced. It is not kept: history holds its bytes for minutes, and nobody will ask again. */
+  decodeToReplace(definition: ResourceDefinition, stored: Pick<StoredValue, 'value' | 'revision'>): JsonObject {
+    return this.#known(definition, stored.value) ?? this.#parse(definition, stored, undefined)
+  }
+
+  #known(definition: ResourceDefinition, bytes: Uint8Array): JsonObject | undefined {
+    const known = this.#decoded.get(bytes)
     // Another definition may show the same bytes otherwise: another version, or a custom resource whose schema has changed.
-    if (known?.definition === definition) return known.object
+    return known?.definition === definition ? known.object : undefined
+  }
+
+  /** The object has the parts of `before` that it repeats. */
+  #parse(definition: ResourceDefinition, stored: Pick<StoredValue, 'value' | 'revision'>, before: JsonObject | undefined): JsonObject {
     if (this.needsConversion(definition, stored)) throw new ConversionNeeded(definition, stored)
     const type = { apiVersion: apiVersionOf(definition), kind: definition.kind }
     const converted = this.#converted.get(stored.value)?.get(definition)
     const decoded = converted === undefined ? decodeObject(stored.value, type, stored.revision) : { ...converted, metadata: { ...metadataOf(converted), resourceVersion: String(stored.revision) } }
     const shown = withSharedOwners(definition.storedAs === undefined ? decoded : definition.storedAs.fromStored(decoded), deepFreeze)
-    const before = previous === undefined ? undefined : this.#decoded.get(previous)
-    const object = deepFreeze(before?.definition === definition ? objectWithPartsOf(before.object, shown) : shown)
-    this.#decoded.set(stored.value, { definition, object })
-    return object
+    return deepFreeze(before === undefined ? shown : objectWithPartsOf(before, shown))
   }
 
   /** Whether the object lies in another version, and nobody has converted it yet. */

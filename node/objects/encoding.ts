@@ -50,23 +50,25 @@ function parseStored(bytes: Uint8Array): JsonObject {
 
 /** The same as encoding what decodeObject answers, without parsing: type and revision are put in front of the bytes. */
 export function spliceObject(bytes: Uint8Array, type: TypeMeta | undefined, revision: number): Uint8Array {
-  const [head, rest] = splicedParts(bytes, type, revision)
+  const [text, rest] = splicedParts(bytes, type, revision)
+  const head = encoder.encode(text)
   const spliced = new Uint8Array(head.length + rest.length)
   spliced.set(head, 0)
   spliced.set(rest, head.length)
   return spliced
 }
 
-/** The same in two parts, of which the second is a view of the stored bytes: for lists, whose bytes are joined once. */
-export function splicedParts(bytes: Uint8Array, type: TypeMeta | undefined, revision: number): readonly [Uint8Array, Uint8Array] {
+/** The same in two parts, a text and a view of the stored bytes: for answers, whose bytes are joined once. */
+export function splicedParts(bytes: Uint8Array, type: TypeMeta | undefined, revision: number): readonly [string, Uint8Array] {
   assert(startsWithPrefix(bytes), 'stored bytes begin with the metadata')
   const typeText = type === undefined ? '' : `"kind":${JSON.stringify(type.kind)},"apiVersion":${JSON.stringify(type.apiVersion)},`
   const isEmpty = bytes[prefix.length] === closingBrace
-  return [encoder.encode(`{${typeText}"metadata":{"resourceVersion":"${revision}"${isEmpty ? '' : ','}`), bytes.subarray(prefix.length)]
+  return [`{${typeText}"metadata":{"resourceVersion":"${revision}"${isEmpty ? '' : ','}`, bytes.subarray(prefix.length)]
 }
 
 function startsWithPrefix(bytes: Uint8Array): boolean {
-  return bytes.length > prefix.length && prefix.every((byte, at) => bytes[at] === byte)
+  for (let at = 0; at < prefix.length; at++) if (bytes[at] !== prefix[at]) return false
+  return bytes.length > prefix.length
 }
 
 /** Whether the object waits for its finalizers or its grace period: it has a deletion time. */

@@ -182,7 +182,7 @@ class Scheduler implements Term {
       return
     }
     if (this.#snapshot.isAssumed(object)) return
-    const isSame = previous !== undefined && this.#queue.has(key) && sameJson([previous.spec, previous.metadata.labels], [object.spec, object.metadata.labels])
+    const isSame = previous !== undefined && this.#queue.has(key) && sameJson(previous.spec, object.spec) && sameJson(previous.metadata.labels, object.metadata.labels)
     // Our own report about the Pod must not make it worth another look.
     if (isSame) this.#queue.refresh(key, object)
     else this.#queue.add(key, object)

@@ -2,7 +2,7 @@
 // lists are spliced from stored bytes and never parsed.
 // Source: Kubernetes API concepts, "Receiving resources as Tables"; API reference, meta/v1 Table and PartialObjectMetadata.
 import { dump } from 'js-yaml'
-import { metadataOf, splicedParts, spliceObject } from '../../objects/encoding.ts'
+import { metadataOf, splicedParts, spliceObject, type TypeMeta } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { StoredValue } from '../../store/types.ts'
@@ -37,7 +37,7 @@ export function readIncludeObject(raw: string | null): IncludeObject {
 
 /** The bytes of one object. */
 export function renderObject(renderer: Renderer, definition: ResourceDefinition, stored: { bytes: Uint8Array; revision: number }, form: Representation, include: IncludeObject): readonly Uint8Array[] {
-  if (form.as === 'object') return [showBytes(renderer, definition, stored.bytes, stored.revision, true), newline]
+  if (form.as === 'object') return [...shownParts(renderer, definition, stored.bytes, stored.revision, true), newline]
   const object = renderer.storage.decode(definition, { value: stored.bytes, revision: stored.revision })
   return [renderValue(renderer, definition, object, form, include), newline]
 }
@@ -89,11 +89,9 @@ function* spliceList(renderer: Renderer, definition: ResourceDefinition, metadat
   yield encoder.encode(`{"kind":${JSON.stringify(`${definition.kind}List`)},"apiVersion":${JSON.stringify(apiVersionOf(definition))},"metadata":${JSON.stringify(metadata)},"items":[`)
   // Items of the API's own kinds are told by their list; those of custom resources say themselves what they are, as in the reference.
   const isTyped = definition.form !== undefined
-  const type = isTyped ? { apiVersion: apiVersionOf(definition), kind: definition.kind } : undefined
   for (const [at, { value, revision }] of items.entries()) {
     if (at > 0) yield comma
-    if (definition.storedAs === undefined) yield* splicedParts(value, type, revision)
-    else yield showBytes(renderer, definition, value, revision, isTyped)
+    yield* shownParts(renderer, definition, value, revision, isTyped)
   }
   yield encoder.encode(']}\n')
 }
@@ -104,8 +102,18 @@ function showBytes(renderer: Renderer, definition: ResourceDefinition, bytes: Ui
     const { kind, apiVersion, ...rest } = renderer.storage.decode(definition, { value: bytes, revision })
     return jsonBytes(typed ? { kind, apiVersion, ...rest } : rest)
   }
-  return spliceObject(bytes, typed ? { apiVersion: apiVersionOf(definition), kind: definition.kind } : undefined, revision)
+  return spliceObject(bytes, typeOf(definition, typed), revision)
 }
+
+/** The same in parts, for whoever joins them with more. */
+function shownParts(renderer: Renderer, definition: ResourceDefinition, bytes: Uint8Array, revision: number, typed: boolean): readonly Uint8Array[] {
+  if (definition.storedAs !== undefined) return [showBytes(renderer, definition, bytes, revision, typed)]
+  const [head, rest] = splicedParts(bytes, typeOf(definition, typed), revision)
+  // Buffer takes short texts from a pool. The encoder gives each memory of its own, which costs more than all the rest.
+  return [Buffer.from(head), rest]
+}
+
+const typeOf = (definition: ResourceDefinition, typed: boolean): TypeMeta | undefined => (typed ? { apiVersion: apiVersionOf(definition), kind: definition.kind } : undefined)
 
 /** One event of a watch, a line. `columns` says whether a Table names its columns: only the first event does. */
 export function renderFrame(renderer: Renderer, definition: ResourceDefinition, frame: WatchFrame, form: Representation, include: IncludeObject, columns: boolean): Uint8Array {

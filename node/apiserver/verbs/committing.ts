@@ -87,12 +87,11 @@ export function allocationChanges(
   const now = new Set(keysOf(after))
   const guards: Guard[] = []
   const writes: Write[] = []
-  const value = new TextEncoder().encode(JSON.stringify({ key: owner }))
   for (const key of now) {
     if (old.has(key)) continue
     const refused = taken(key)
     guards.push({ condition: { kind: 'absent', key: allocationKey(key) }, refused: refused === 'again' ? 'again' : () => refused })
-    writes.push({ kind: 'put', key: allocationKey(key), value, terminating: false })
+    writes.push({ kind: 'put', key: allocationKey(key), value: new TextEncoder().encode(JSON.stringify({ key: owner })), terminating: false })
   }
   for (const key of old) if (!now.has(key)) writes.push({ kind: 'delete', key: allocationKey(key) })
   return { guards, writes }

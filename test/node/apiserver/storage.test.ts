@@ -1,7 +1,9 @@
-// Reads share rounds of messages, and each still waits for one that began after it was asked (P11).
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+// Reads share rounds of messages, and each still waits for one that began after it was asked (P11). They share decoded objects as well.
+import { deepEqual, equal, notEqual, rejects } from 'node:assert/strict'
 import { Storage } from '../../../node/apiserver/storage.ts'
+import { encodeObject } from '../../../node/objects/encoding.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
+import { pods } from '../../../node/resources/pod/pod.ts'
 import { SingleAgreed } from '../../support/single-agreed.ts'
 
 /** Rounds that end when the test says so. */
@@ -48,5 +50,18 @@ describe('apiserver / storage / fresh reads', () => {
     deepEqual([agreed.ends.length, ...states], [2, 'waits', 'waits'])
     agreed.ends[1]?.resolve()
     await Promise.all(later)
+  })
+})
+
+describe('apiserver / storage / decoding', () => {
+  it('keeps what a reader has decoded, and not what a writer is about to replace', () => {
+    const agreed = new HeldRounds(systemClock())
+    const storage = new Storage({ store: agreed.store, agreed, clock: systemClock() })
+    const stored = { value: encodeObject({ metadata: { name: 'web' } }), revision: 7 }
+    const replaced = storage.decodeToReplace(pods, stored)
+    const read = storage.decode(pods, stored)
+    notEqual(read, replaced)
+    deepEqual(read, replaced)
+    equal(storage.decodeToReplace(pods, stored), read)
   })
 })
