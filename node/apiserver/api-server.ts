@@ -25,6 +25,8 @@ import { Aggregation } from './aggregation.ts'
 import { Cohorts } from './flow/cohorts.ts'
 import { FlowControl } from './flow/flow-control.ts'
 import { Room } from './flow/room.ts'
+import { shortageOf } from './flow/shortage.ts'
+import { WatchPace } from './flow/watch-pace.ts'
 import { Handler } from './handler.ts'
 import { Connections } from './http/connections.ts'
 import { Front } from './http/front.ts'
@@ -116,11 +118,12 @@ export class ApiServer implements Startable {
     const renderer = { storage: this.storage, nowMs: () => deps.clock.wallMs() }
     const room = new Room(deps.metrics)
     const connections = new Connections(room, deps.clock, deps.metrics)
-    const front = new Front({ handler, flows: new FlowControl(rest, deps.clock), room, connections, tokens: this.tokens, outdated: (certificate) => this.#outdated(certificate), storage: this.storage, readableNamespaces: (user) => readableNamespaces(user, namespaceNames(rest), rest.rbac), renderer, clock: deps.clock, logger: this.#logger, metrics: deps.metrics })
+    const areProcessorsShort = shortageOf(deps.clock, deps.mainWaitedMs ?? (() => 0))
+    const front = new Front({ handler, pace: new WatchPace(deps.clock, areProcessorsShort), flows: new FlowControl(rest, deps.clock), room, connections, tokens: this.tokens, outdated: (certificate) => this.#outdated(certificate), storage: this.storage, readableNamespaces: (user) => readableNamespaces(user, namespaceNames(rest), rest.rbac), renderer, clock: deps.clock, logger: this.#logger, metrics: deps.metrics })
     this.#upgrades = new Upgrades({ front, handler, aggregation, rest, renderer, kubelets: deps.kubelets, logger: this.#logger })
     this.#inProcess = { handler, storage: this.storage, clock: deps.clock, record: clientRecorder(deps.metrics) }
     deps.metrics.lookUp(() => [lookedUp(unavailableServices, [...allObjects(rest, 'apiregistration.k8s.io', 'apiservices')].map((service) => [{ name: stringIn(service, 'metadata', 'name') }, isAway(service) ? 1 : 0]))])
-    const cohorts = new Cohorts(deps.clock, deps.mainWaitedMs ?? (() => 0))
+    const cohorts = new Cohorts(deps.clock, areProcessorsShort)
     this.#listeners = options.addresses.map(() => new Listener(options.serving, {
       serve: (exchange) => cohorts.join().then(() => front.serve(exchange)),
       upgrade: (request, socket, head) => void this.#upgrades.handle(request, socket, head),

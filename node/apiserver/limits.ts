@@ -29,6 +29,8 @@ export const strangerLifeMs = 120_000
 export const handshakeMostMs = 10_000
 /** If processors are short, requests that come in crowds wait so long for more. Twice as long saved no more than the noise hides. */
 export const cohortWaitMs = 2
+/** If processors are short, a watch rests so long after it has written. Longer: clients hear later. With half of it nothing was saved. */
+export const watchGatherMs = 40
 /** Processors are short if the main thread waited for one for more than this share of a span of at least this length. */
 export const shortageShare = 0.2
 export const shortageSpanMs = 100

@@ -2,28 +2,25 @@
 // cost less, and they share their messages to other peers as well. Who may go first is the business of flow-control.ts.
 import { type Clock, delay } from '../../base/clock.ts'
 import { endOfTurn } from '../../platform/turn.ts'
-import { cohortWaitMs, shortageShare, shortageSpanMs } from '../limits.ts'
+import { cohortWaitMs } from '../limits.ts'
 
 /** The gate that all requests over HTTP pass before they are served. */
 export class Cohorts {
   readonly #clock: Clock
-  readonly #waitedMs: () => number
+  readonly #areProcessorsShort: () => boolean
   #gathering: Promise<void> | undefined
   /** Of the cohort that gathers, or else of the last. */
   #size = 0
-  #look: { readonly atMs: number; readonly waitedMs: number; readonly isShort: boolean }
 
-  /** `waitedMs`: how long this thread has waited for a processor in all its life. */
-  constructor(clock: Clock, waitedMs: () => number) {
+  constructor(clock: Clock, areProcessorsShort: () => boolean) {
     this.#clock = clock
-    this.#waitedMs = waitedMs
-    this.#look = { atMs: clock.bootMs(), waitedMs: waitedMs(), isShort: false }
+    this.#areProcessorsShort = areProcessorsShort
   }
 
   /** Resolves when a request that has just arrived may begin: at the end of the turn, or a moment later if that saves scarce processor time. */
   join(): Promise<void> {
     if (this.#gathering === undefined) {
-      // One client alone would wait for nobody. And with a processor to spare, the wait would only make answers later.
+      // One client alone would wait for nobody.
       this.#gathering = this.#gather(this.#size > 1 && this.#areProcessorsShort())
       this.#size = 0
     }
@@ -35,14 +32,5 @@ export class Cohorts {
     if (waits) await delay(this.#clock, cohortWaitMs)
     await endOfTurn()
     this.#gathering = undefined
-  }
-
-  #areProcessorsShort(): boolean {
-    const atMs = this.#clock.bootMs()
-    const last = this.#look
-    if (atMs - last.atMs < shortageSpanMs) return last.isShort
-    const waitedMs = this.#waitedMs()
-    this.#look = { atMs, waitedMs, isShort: waitedMs - last.waitedMs > (atMs - last.atMs) * shortageShare }
-    return this.#look.isShort
   }
 }

@@ -13,6 +13,7 @@ import { DashboardDesk, isDashboard } from '../dashboard/desk.ts'
 import { refuseProxied, sessionAuthorization } from '../dashboard/session.ts'
 import type { FlowControl } from '../flow/flow-control.ts'
 import type { Release, Room } from '../flow/room.ts'
+import type { WatchPace } from '../flow/watch-pace.ts'
 import type { Handler } from '../handler.ts'
 import { compressFromBytes, maxAnswerBytesWaiting, maxBodyBytes, requestTimeoutMs } from '../limits.ts'
 import { inFlight, longRunning } from '../metrics.ts'
@@ -41,6 +42,7 @@ export interface FrontDeps {
   readonly handler: Handler
   readonly flows: FlowControl
   readonly room: Room
+  readonly pace: WatchPace
   readonly connections: Connections
   readonly tokens: Tokens
   /** Why a certificate that is valid counts no more; undefined if it does. */
@@ -185,7 +187,7 @@ export class Front {
         return answer.code
       }
       case 'watch': {
-        const sink = exchange.begin(200, { 'content-type': 'application/json', 'cache-control': 'no-cache, private' })
+        const sink = this.#deps.pace.paced(exchange.begin(200, { 'content-type': 'application/json', 'cache-control': 'no-cache, private' }))
         let columns = true
         for await (const frame of answer.frames) {
           if (!await sink.write(this.#frames.render(answer.definition, frame, form, include, columns))) break

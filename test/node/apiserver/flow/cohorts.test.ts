@@ -1,6 +1,7 @@
 // Requests begin at the end of their turn. They wait for more only if they come in crowds while processors are short.
 import { deepEqual, equal } from 'node:assert/strict'
 import { Cohorts } from '../../../../node/apiserver/flow/cohorts.ts'
+import { shortageOf } from '../../../../node/apiserver/flow/shortage.ts'
 import { cohortWaitMs, shortageSpanMs } from '../../../../node/apiserver/limits.ts'
 import { endOfTurn } from '../../../../node/platform/turn.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
@@ -12,7 +13,7 @@ async function turns() {
 function world() {
   const clock = new ManualClock()
   let waitedMs = 0
-  const cohorts = new Cohorts(clock, () => waitedMs)
+  const cohorts = new Cohorts(clock, shortageOf(clock, () => waitedMs))
   const begun: string[] = []
   return {
     clock, cohorts, begun,
