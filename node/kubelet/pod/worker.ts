@@ -13,13 +13,11 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal, podCondition } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { failureCode } from '../../platform/failures.ts'
-import { isRuntimeNotFound, runtimeError, volumeFailed } from '../errors.ts'
+import { runtimeError, volumeFailed } from '../errors.ts'
 import { resyncMs, syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
 import { evictions } from '../metrics.ts'
-import { oneByOne } from '../one-by-one.ts'
 import { probeAttempt } from '../probes/handlers.ts'
 import { Prober } from '../probes/prober.ts'
-import type { RuntimeContainerStatus } from '../runtime/types.ts'
 import type { UniqueGuard } from '../unique/guard.ts'
 import type { Volumes } from '../volumes/volumes.ts'
 import type { Devices } from '../devices/devices.ts'
@@ -30,7 +28,8 @@ import { Ending, endOf, withoutNetwork } from './ending.ts'
 import type { EndingDeps } from './ending.ts'
 import { Observer } from './observe.ts'
 import { evictedReason, heldPlan, planPod } from './plan.ts'
-import type { PodAction, PodEnd, PodPlan } from './plan.ts'
+import type { PodAction, PodPlan } from './plan.ts'
+import { Remains } from './remains.ts'
 import type { Starter } from './starter.ts'
 import { StatusWriter } from './status-writer.ts'
 import { podStatus } from './status.ts'
@@ -68,6 +67,7 @@ export class PodWorker {
   readonly #status: StatusWriter
   readonly #attempts: Attempts
   readonly #times: PodTimes
+  readonly #remains: Remains
   readonly #crashes = new Map<string, number>()
   readonly #messages = new Map<string, string>()
   readonly #restarts = new Set<string>()
@@ -90,8 +90,6 @@ export class PodWorker {
   #evicted: Eviction | undefined
   /** What it wrote is gone, because it has ended. */
   #isFreed = false
-  /** By id: ended containers that were removed before their Pod. Its status goes on telling of them. */
-  readonly #removed = new Map<string, RuntimeContainerStatus>()
   /** Given when nothing of the Pod is to start any more. */
   readonly #noStarts = new AbortController()
 
@@ -100,6 +98,7 @@ export class PodWorker {
     this.#pod = pod
     this.#attempts = new Attempts(deps.clock)
     this.#times = new PodTimes(deps, pod)
+    this.#remains = new Remains(deps)
     this.#refreshedMs = deps.clock.bootMs()
     this.#observer = new Observer(deps.runtime, identityOf(pod).uid)
     this.#status = new StatusWriter({ ...deps, onPod: (newer) => this.update(newer) }, pod)
@@ -259,10 +258,10 @@ export class PodWorker {
     }
     if (plan.end !== undefined && !this.#isFreed) {
       this.#deps.devices.free(identityOf(this.#pod).uid)
-      await this.#free(view, plan.end)
+      await this.#remains.free(view, plan.end)
       this.#isFreed = true
     }
-    await this.#removeOldSandboxes(view)
+    await this.#remains.removeOldSandboxes(view)
     await this.#refreshVolumes(view, plan)
     const dueMs = this.#attempts.retriesOf(plan).map((atMs) => atMs - this.#deps.clock.bootMs())
     if (plan.wakeAtMs !== undefined) dueMs.push(plan.wakeAtMs - this.#deps.clock.wallMs())
@@ -271,7 +270,7 @@ export class PodWorker {
 
   async #look(): Promise<PodView> {
     const found = await this.#observer.observe()
-    const observed = { ...found, containers: [...found.containers, ...this.#removed.values()] }
+    const observed = { ...found, containers: [...found.containers, ...this.#remains.removedContainers()] }
     for (const each of observed.containers) {
       // After a restart of the daemon the count of restarts stands in for the crashes that it has forgotten.
       if (!this.#crashes.has(each.name)) this.#crashes.set(each.name, each.attempt)
@@ -426,34 +425,6 @@ export class PodWorker {
     }
   }
 
-  /**
-   * Removes what an ended Pod has written. The containers and logs of others stay for those who look at them; of one that was evicted
-   * they are what the disk is short of, and it may be long until somebody deletes the Pod.
-   */
-  async #free(view: PodView, end: PodEnd): Promise<void> {
-    const inTheWay = end.reason === evictedReason ? view.containers : []
-    await oneByOne([() => this.#deps.volumes.free(identityOf(this.#pod).uid), ...inTheWay.map((each) => () => this.#removeEnded(each))], (step) => step())
-  }
-
-  async #removeEnded(container: RuntimeContainerStatus): Promise<void> {
-    await this.#deps.starter.removeContainer(container)
-    this.#removed.set(container.id, container)
-  }
-
-  /** Sandboxes that were replaced go when the last of their containers is gone; those are kept for their logs. */
-  async #removeOldSandboxes(view: PodView): Promise<void> {
-    for (const sandbox of view.sandboxes.slice(1)) {
-      if (sandbox.ready || view.containers.some((each) => each.sandboxId === sandbox.id)) continue
-      try {
-        await this.#deps.runtime.removeSandbox(sandbox.id)
-      } catch (error) {
-        if (!runtimeError.is(error)) throw error
-        // Its network may not let go for long; what the Pod needs now does not wait for that.
-        this.#deps.logger.debug('a sandbox that was replaced could not be removed yet', { sandbox: sandbox.id, error })
-      }
-    }
-  }
-
   /** The Pod was deleted: end it, report, and take its object away. */
   async #end(): Promise<void> {
     const grace = this.#pod.metadata.deletionGracePeriodSeconds ?? 0
@@ -471,7 +442,7 @@ export class PodWorker {
     await this.#deps.starter.tearDownVolumes(this.#pod)
     this.#deps.devices.free(identityOf(this.#pod).uid)
     if (!this.#gone) await this.#deleteObject()
-    await this.#removeRemains(view)
+    await this.#remains.removeAll(view)
     this.#stopped = true
     this.#status.stop()
     this.#deps.onGone(identityOf(this.#pod).uid)
@@ -485,18 +456,5 @@ export class PodWorker {
       // Gone already, or another Pod has the name by now: both are what was wanted.
       if (!isNotFound(error) && !isConflict(error)) throw error
     }
-  }
-
-  /** A sandbox that is removed is stopped as well; to ask for both would have the runtime take its network down twice. */
-  async #removeRemains(view: PodView): Promise<void> {
-    for (const container of view.containers) await this.#deps.starter.removeContainer(container)
-    for (const sandbox of view.sandboxes) {
-      try {
-        await this.#deps.runtime.removeSandbox(sandbox.id)
-      } catch (error) {
-        if (!isRuntimeNotFound(error)) throw error
-      }
-    }
-    await this.#deps.starter.removeLogs(this.#pod)
   }
 }
