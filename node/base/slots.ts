@@ -15,6 +15,11 @@ export class Slots {
     return this.#slots
   }
 
+  /** Whether somebody waits for a slot. */
+  get isCrowded(): boolean {
+    return this.#ahead.length + this.#waiting.length > 0
+  }
+
   /** From now on so many. With fewer than before, those that run go on, and the next ones wait longer. */
   resize(slots: number): void {
     this.#slots = slots

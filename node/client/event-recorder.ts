@@ -11,7 +11,7 @@ import type { Metrics } from '../base/metrics.ts'
 import type { Event, ObjectReference } from '../objects/generated/core-v1.ts'
 import type { Client } from './client.ts'
 import { isNotFound } from './errors.ts'
-import { eventBatchBurst, eventBatchMost, eventBatchRefillMs, eventBurst, eventQueueCapacity, eventRefillMs, eventSeriesLifeMs, eventSeriesRemembered } from './limits.ts'
+import { eventBatchMost, eventBurst, eventGatherLookMs, eventGatherMs, eventQueueCapacity, eventRefillMs, eventSeriesLifeMs, eventSeriesRemembered } from './limits.ts'
 import { eventsDropped } from './metrics.ts'
 import { events, groupVersion, type ResourceType } from './resource-types.ts'
 import type { ApiObject } from './types.ts'
@@ -34,6 +34,8 @@ export interface EventRecorderDeps {
   readonly random: Random
   readonly logger: Logger
   readonly metrics: Metrics
+  /** Whether the owner has more work than it can do at once. Then processor time counts for more than prompt events. */
+  readonly isInBurst?: () => boolean
 }
 
 interface Series {
@@ -51,10 +53,6 @@ interface Allowance {
   readonly tokens: number
   readonly atMs: number
 }
-
-/** The tokens of a bucket that holds `most` and gets one each `refillMs`; a new one is full. */
-const tokensAt = (known: Allowance | undefined, nowMs: number, most: number, refillMs: number): number =>
-  (known === undefined ? most : Math.min(most, known.tokens + (nowMs - known.atMs) / refillMs))
 
 /** Records events of `component` (as `kubectl describe` shows under From), on `host` when it is tied to one. */
 export function createEventRecorder(deps: EventRecorderDeps, component: string, host?: string): EventRecorder {
@@ -74,9 +72,10 @@ class Recorder implements EventRecorder {
   readonly #queue = new BoundedQueue<Queued>(eventQueueCapacity)
   readonly #series = new Map<string, Series>()
   readonly #allowances = new Map<string, Allowance>()
-  #batches: Allowance | undefined
   #lastName = 0n
   #isSending = false
+  /** Among those that wait. */
+  #hasWarning = false
 
   constructor(deps: EventRecorderDeps, component: string, host: string | undefined) {
     this.#deps = deps
@@ -95,6 +94,7 @@ class Recorder implements EventRecorder {
       this.#dropped('queue')
       return
     }
+    this.#hasWarning ||= type === 'Warning'
     if (!this.#isSending) void this.#send()
   }
 
@@ -135,7 +135,8 @@ class Recorder implements EventRecorder {
 
   #allowed(key: string): boolean {
     const nowMs = this.#deps.clock.bootMs()
-    const tokens = tokensAt(this.#allowances.get(key), nowMs, eventBurst, eventRefillMs)
+    const known = this.#allowances.get(key) ?? { tokens: eventBurst, atMs: nowMs }
+    const tokens = Math.min(eventBurst, known.tokens + (nowMs - known.atMs) / eventRefillMs)
     this.#allowances.delete(key)
     this.#allowances.set(key, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs: nowMs })
     forgetOldest(this.#allowances, eventSeriesRemembered)
@@ -145,7 +146,8 @@ class Recorder implements EventRecorder {
   async #send(): Promise<void> {
     this.#isSending = true
     while (this.#queue.length > 0) {
-      await this.#turn()
+      await this.#gather()
+      this.#hasWarning &&= this.#queue.length > eventBatchMost
       // The counts of one series go in order.
       await Promise.all([...Map.groupBy(this.#batch(), ({ key }) => key)].map(async ([key, series]) => {
         for (const { event } of series) await this.#write(key, event)
@@ -154,14 +156,11 @@ class Recorder implements EventRecorder {
     this.#isSending = false
   }
 
-  /** Resolves when the next batch may go. */
-  async #turn(): Promise<void> {
-    const { clock } = this.#deps
-    if (this.#queue.length >= eventBatchMost) return
-    const nowMs = clock.bootMs()
-    const tokens = tokensAt(this.#batches, nowMs, eventBatchBurst, eventBatchRefillMs) - 1
-    this.#batches = { tokens, atMs: nowMs }
-    if (tokens < 0) await delay(clock, -tokens * eventBatchRefillMs)
+  /** Lets routine events gather for a moment, as long as the owner is in a burst. */
+  async #gather(): Promise<void> {
+    const { clock, isInBurst } = this.#deps
+    const untilMs = clock.bootMs() + eventGatherMs
+    while (isInBurst?.() === true && !this.#hasWarning && this.#queue.length < eventBatchMost && clock.bootMs() < untilMs) await delay(clock, eventGatherLookMs)
   }
 
   #batch(): readonly Queued[] {

@@ -22,14 +22,13 @@ export const eventSeriesLifeMs = 10 * 60_000
 export const eventBurst = 25
 export const eventRefillMs = 30_000
 
-/**
- * Batches of events that one recorder may send in a row; after them, one each `eventBatchRefillMs`, with all events that wait. Writes that
- * are agreed together cost a third each, and four of ten writes for a new Pod are events. Longer: people see events of a burst later.
- */
-export const eventBatchBurst = 20
-export const eventBatchRefillMs = 1_000
+/** In a burst, events gather so long at most: writes that are agreed together cost far less each. Longer: people see them later. */
+export const eventGatherMs = 1_000
 
-/** Events in one batch. A full one waits for nothing but the one before it. */
+/** How often the recorder looks meanwhile whether the burst is over, or a warning has come. */
+export const eventGatherLookMs = 100
+
+/** Events that are sent together. So many gather no longer. */
 export const eventBatchMost = 64
 
 /** Longest line of a watch stream over HTTP; a longer one ends the watch with an error. */

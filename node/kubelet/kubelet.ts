@@ -130,7 +130,7 @@ class NodeKubelet implements Kubelet {
     this.#authority = options.certificates?.ca
     this.#starts = new StartPace(deps.clock, availableParallelism())
     this.#client = createClient(deps.transport)
-    this.#recorder = createEventRecorder({ ...deps, client: this.#client }, 'kubelet', options.nodeName)
+    this.#recorder = createEventRecorder({ ...deps, client: this.#client, isInBurst: () => this.#starts.isCrowded }, 'kubelet', options.nodeName)
     this.#images = new Images(deps, { ...options, endpoint: options.criEndpoint })
     this.#imageRemoval = new ImageRemoval({
       ...deps, onShort: (message) => this.#tellNode('FreeDiskSpaceFailed', message),

@@ -22,6 +22,11 @@ export class StartPace {
     this.#slots = new Slots(processors * startsPerProcessor)
   }
 
+  /** Whether sandboxes or containers wait for their turn. */
+  get isCrowded(): boolean {
+    return this.#slots.isCrowded
+  }
+
   /** Makes a sandbox in its turn. */
   sandbox<T>(start: () => Promise<T>): Promise<T> {
     return this.#slots.run(() => this.#judged(start))

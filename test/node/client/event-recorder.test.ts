@@ -5,7 +5,7 @@ import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { createEventRecorder, type EventRecorder } from '../../../node/client/event-recorder.ts'
-import { eventBatchBurst, eventBatchMost, eventBatchRefillMs } from '../../../node/client/limits.ts'
+import { eventBatchMost, eventGatherLookMs, eventGatherMs } from '../../../node/client/limits.ts'
 import type { Event } from '../../../node/objects/generated/core-v1.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { FakeApi, settle } from '../../support/fake-api.ts'
@@ -15,11 +15,13 @@ const pod = { kind: 'Pod', apiVersion: 'v1', namespace: 'default', name: 'p', ui
 describe('client / event recorder', () => {
   let api: FakeApi
   let recorder: EventRecorder
+  let isInBurst: boolean
   const all = (): Event[] => api.all<Event>('/api/v1/events')
 
   beforeEach(() => {
     api = new FakeApi()
-    recorder = createEventRecorder({ client: createClient(api), clock: api.clock, random: seededRandom(1), logger: silentLogger, metrics: noMetrics }, 'tester', 'host')
+    isInBurst = false
+    recorder = createEventRecorder({ client: createClient(api), clock: api.clock, random: seededRandom(1), logger: silentLogger, metrics: noMetrics, isInBurst: () => isInBurst }, 'tester', 'host')
   })
 
   it('writes an Event that says who, what, when and why', async () => {
@@ -76,42 +78,43 @@ describe('client / event recorder', () => {
 
   describe('with many events', () => {
     const tell = (number: number): void => recorder.event({ ...pod, name: `p${number}` }, 'Normal', 'Up', 'Up.')
-    beforeEach(async () => {
-      for (let i = 0; i < eventBatchBurst; i++) {
+    async function pass(forMs: number): Promise<number> {
+      for (let passedMs = 0; passedMs < forMs; passedMs += eventGatherLookMs) {
+        api.clock.advance(eventGatherLookMs)
+        await settle()
+      }
+      return all().length
+    }
+
+    it('sends each at once outside a burst, however many came before', async () => {
+      for (let i = 0; i < 100; i++) {
         tell(i)
         await settle()
         assert.equal(all().length, i + 1)
       }
     })
 
-    it('sends what has gathered once a second, and at once again after a quiet time', async () => {
-      for (let second = 0; second < 3; second++) {
-        for (let i = 0; i < 5; i++) tell(100 + second * 5 + i)
-        api.clock.advance(eventBatchRefillMs - 1)
-        await settle()
-        assert.equal(all().length, eventBatchBurst + second * 5)
-        api.clock.advance(1)
-        await settle()
-        assert.equal(all().length, eventBatchBurst + second * 5 + 5)
-      }
-      api.clock.advance(eventBatchRefillMs)
-      tell(200)
-      await settle()
-      assert.equal(all().length, eventBatchBurst + 16)
+    it('lets them gather for a second in a burst', async () => {
+      isInBurst = true
+      for (let i = 0; i < 5; i++) tell(i)
+      assert.deepEqual([await pass(eventGatherMs - eventGatherLookMs), await pass(eventGatherLookMs)], [0, 5])
+    })
+
+    it('sends what has gathered when a warning comes, and when the burst is over', async () => {
+      isInBurst = true
+      tell(0)
+      recorder.event(pod, 'Warning', 'Failed', 'It failed.')
+      assert.equal(await pass(eventGatherLookMs), 2)
+      tell(1)
+      assert.equal(await pass(eventGatherLookMs), 2)
+      isInBurst = false
+      assert.equal(await pass(eventGatherLookMs), 3)
     })
 
     it('lets full batches follow each other without a pause', async () => {
-      for (let i = 0; i < 3 * eventBatchMost; i++) tell(100 + i)
-      api.clock.advance(eventBatchRefillMs)
-      await settle()
-      assert.equal(all().length, eventBatchBurst + 3 * eventBatchMost)
-    })
-
-    it('counts a series rightly within one batch', async () => {
-      for (let i = 0; i < 3; i++) tell(100)
-      api.clock.advance(eventBatchRefillMs)
-      await settle()
-      assert.deepEqual(all().filter((one) => one.involvedObject.name === 'p100').map((one) => one.count), [3])
+      isInBurst = true
+      for (let i = 0; i < 3 * eventBatchMost; i++) tell(i)
+      assert.equal(await pass(eventGatherLookMs), 3 * eventBatchMost)
     })
   })
 

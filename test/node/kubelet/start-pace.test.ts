@@ -35,6 +35,18 @@ describe('kubelet / start pace', () => {
     equal(most, 2)
   })
 
+  it('is crowded only while somebody waits for a turn', async () => {
+    const pace = new StartPace(new ManualClock(), 1)
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const starts = Array.from({ length: 4 }, () => pace.sandbox(() => promise))
+    equal(pace.isCrowded, false)
+    starts.push(pace.sandbox(() => promise))
+    equal(pace.isCrowded, true)
+    resolve()
+    await Promise.all(starts)
+    equal(pace.isCrowded, false)
+  })
+
   it('starts containers before further sandboxes, and does not wait for one that hangs', async () => {
     const clock = new ManualClock()
     const pace = new StartPace(clock, 1)
