@@ -72,8 +72,7 @@ function validate(errors: FieldErrors, pod: JsonOf<Pod>, old: JsonOf<Pod> | unde
   const spec = objectIn(pod, 'spec')
   if (subresource === 'status' || subresource === 'binding') return
   if (subresource === 'ephemeralcontainers') return validateEphemeral(errors, spec, objectIn(old, 'spec'))
-  // What a patch leaves as it was has passed when it was stored.
-  if (spec !== old?.spec) validatePodSpec(errors, spec, 'spec', 'pod')
+  validatePodSpec(errors, spec, 'spec', 'pod')
   if (old === undefined) {
     if (objectsIn(spec, 'ephemeralContainers').length > 0) errors.forbidden('spec.ephemeralContainers', 'cannot be set on create')
     const isGated = objectsIn(spec, 'schedulingGates').length > 0
