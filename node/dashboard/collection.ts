@@ -1,7 +1,7 @@
 // All objects of one path, live: a list, then a watch from its version on, and again from the list when the watch is lost. Who
 // shows it subscribes; the watch ends some seconds after the last has left. Changes are told in bundles, a few times a second.
 // They come whole, or as the rows that the server makes for kubectl, which it does for every kind.
-import { useEffect, useReducer } from 'preact/hooks'
+import { useLayoutEffect, useReducer } from 'preact/hooks'
 import { ask, read, Refused } from './api.ts'
 import type { Item } from './objects.ts'
 
@@ -209,7 +209,7 @@ export function reopenCollections(): void {
 function useLive<T extends Item>(path: string, asTable: boolean): Collection<T> {
   const [, redraw] = useReducer((count: number) => count + 1, 0)
   const found = collection<T>(path, asTable)
-  useEffect(() => found.subscribe(() => redraw(undefined)), [found])
+  useLayoutEffect(() => found.subscribe(() => redraw(undefined)), [found])
   return found
 }
 

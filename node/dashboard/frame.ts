@@ -1,7 +1,7 @@
 // The frame around every page: the menu, the namespace, who is signed in, and which page the address names.
 import { h } from 'preact'
 import type { JSX } from 'preact'
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { wayOver } from './api.ts'
 import { duration } from './health.ts'
 import { anyPageOf, anyPlace, listOf } from './objects.ts'
@@ -83,7 +83,7 @@ function useAddress(): readonly [Visit, () => void] {
     // The browser has moved already; until the reader agrees, the address is that of the page that is shown.
     if (!isGone) history.replaceState(null, '', shown.current)
   }
-  useEffect(() => {
+  useLayoutEffect(() => {
     addEventListener('hashchange', moved)
     return () => removeEventListener('hashchange', moved)
   }, [])
@@ -133,7 +133,8 @@ export function Frame({ user, endMs, signOut }: FrameProps): JSX.Element {
   const silence = useSilence()
   const top = menuOf(visit.path)
   useKeys()
-  useEffect(() => {
+  // Not later, when the reader may have put the focus somewhere already.
+  useLayoutEffect(() => {
     const [resource = '', ...rest] = partsOf(visit.path)
     const name = pagesOfObjects.has(resource) ? rest[resource === 'nodes' ? 0 : 1] : resource === 'kinds' ? rest[3] : undefined
     document.title = [name, places.find(([to]) => to === top)?.[1], 'Shoal'].filter((part) => part !== undefined).join(' · ')

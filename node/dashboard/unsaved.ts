@@ -1,6 +1,6 @@
 // Text that somebody has typed and not saved: whoever leaves is asked first, whether by a link, by the browser's buttons or by closing the
 // page.
-import { useEffect } from 'preact/hooks'
+import { useLayoutEffect } from 'preact/hooks'
 import { ask } from './parts/asking.ts'
 
 let isUnsaved = false
@@ -9,7 +9,7 @@ const question = { title: 'Leave without saving?', text: 'What you have typed he
 
 /** For a component with a text: asks whoever leaves while `changed`. */
 export function useUnsaved(changed: boolean): void {
-  useEffect(() => {
+  useLayoutEffect(() => {
     isUnsaved = changed
     const hold = (event: Event): void => { if (isUnsaved) event.preventDefault() }
     addEventListener('beforeunload', hold)

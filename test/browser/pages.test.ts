@@ -200,6 +200,24 @@ describe('browser / pages', () => {
     await page.getByRole('dialog').getByText('these keys').waitFor()
   })
 
+  it('hears a key and follows a link in the moment in which it appears', async () => {
+    const atOnce = async (act: string): Promise<Page> => {
+      const opened = await openPage(browser)
+      open.push(opened)
+      await opened.page.addInitScript(`new MutationObserver((_, observer) => {
+        if (document.querySelector('nav') === null) return
+        observer.disconnect()
+        ${act}
+      }).observe(document, { childList: true, subtree: true })`)
+      await opened.page.goto(`${cluster.address}#token=${await cluster.token()}`)
+      return opened.page
+    }
+    const pressed = await atOnce('dispatchEvent(new KeyboardEvent("keydown", { key: "k", ctrlKey: true }))')
+    await pressed.getByRole('dialog', { name: 'Go to' }).waitFor()
+    const followed = await atOnce('history.pushState(null, "", "#/nodes"); dispatchEvent(new HashChangeEvent("hashchange"))')
+    await followed.getByRole('heading', { name: 'Nodes', level: 1 }).waitFor()
+  })
+
   it('a script that does not arrive is asked for again, and until then the page says so', async () => {
     const opened = await openPage(browser)
     open.push(opened)

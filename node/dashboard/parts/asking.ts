@@ -2,7 +2,7 @@
 // browser's own, which keeps the keyboard inside and gives the focus back.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
-import { useEffect, useLayoutEffect, useReducer, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useReducer, useRef, useState } from 'preact/hooks'
 import { wordsOf } from './pieces.ts'
 
 interface Question {
@@ -82,7 +82,7 @@ function Dialog({ id, asked }: { readonly id: number; readonly asked: Question }
 /** The place of dialog and notices; once on the page. */
 export function Asking(): JSX.Element {
   const [, redraw] = useReducer((n: number) => n + 1, 0)
-  useEffect(() => {
+  useLayoutEffect(() => {
     const listener = (): void => redraw(undefined)
     listeners.add(listener)
     return () => { listeners.delete(listener) }

@@ -2,7 +2,7 @@
 // list, j and k walk through its rows, and letters open the parts of an object. `?` names them all.
 import { h } from 'preact'
 import type { JSX } from 'preact'
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { useKinds } from '../discovery.ts'
 import { anyPageOf } from '../objects.ts'
 import { chooseNamespace } from '../namespace.ts'
@@ -45,7 +45,8 @@ function openTab(tab: string): void {
 
 /** The keys that work wherever nobody types. */
 export function useKeys(): void {
-  useEffect(() => {
+  // A plain effect runs only after the page was painted, and a key that is pressed until then would be lost.
+  useLayoutEffect(() => {
     const pressed = (event: KeyboardEvent): void => {
       if (event.ctrlKey || event.metaKey || event.altKey || typing(event.target) || document.querySelector('dialog[open]') !== null) return
       const tab = tabs[event.key]
@@ -69,7 +70,7 @@ export interface JumpProps {
 /** Goes to what is named in a few letters. */
 export function Jump({ places, namespaces }: JumpProps): JSX.Element {
   const [isOpen, open] = useState<'' | 'goals' | 'help'>('')
-  useEffect(() => {
+  useLayoutEffect(() => {
     const pressed = (event: KeyboardEvent): void => {
       const isCall = (event.key === 'k' && (event.ctrlKey || event.metaKey)) || (event.key === ':' && !typing(event.target))
       if (!isCall && (event.key !== '?' || typing(event.target))) return
