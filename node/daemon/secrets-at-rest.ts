@@ -4,6 +4,7 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
 import type { Transaction, TransactionResult, Write } from '../../protocol/message/transaction.ts'
 import type { AgreedState } from '../base/agreed-state.ts'
+import { secretKeyOf } from '../identity/secret-keys.ts'
 import { shownState } from '../store/shown-state.ts'
 import type { StateReader, StoredValue } from '../store/types.ts'
 import { secretUnreadable } from './errors.ts'
@@ -69,7 +70,7 @@ const touchesSecrets = (prefix: string): boolean => prefix.startsWith(secretsPre
 function encrypt(key: string, value: Uint8Array, dataKey: Buffer | undefined): Uint8Array {
   if (dataKey === undefined) throw secretUnreadable.make({ key, why: 'this peer has no data key yet' })
   const nonce = randomBytes(nonceBytes)
-  const cipher = createCipheriv('aes-256-gcm', dataKey, nonce).setAAD(Buffer.from(key))
+  const cipher = createCipheriv('aes-256-gcm', secretKeyOf(dataKey), nonce).setAAD(Buffer.from(key))
   return Buffer.concat([Uint8Array.of(format), nonce, cipher.update(value), cipher.final(), cipher.getAuthTag()])
 }
 
@@ -88,7 +89,7 @@ export const openSealed = (key: string, value: Uint8Array, dataKey: Buffer): Uin
 
 /** Undefined under another key, and if it is damaged: the algorithm does not tell these apart. */
 function open(key: string, value: Uint8Array, dataKey: Buffer): Uint8Array | undefined {
-  const decipher = createDecipheriv('aes-256-gcm', dataKey, value.subarray(1, 1 + nonceBytes), { authTagLength: tagBytes }).setAAD(Buffer.from(key))
+  const decipher = createDecipheriv('aes-256-gcm', secretKeyOf(dataKey), value.subarray(1, 1 + nonceBytes), { authTagLength: tagBytes }).setAAD(Buffer.from(key))
   decipher.setAuthTag(value.subarray(-tagBytes))
   const plain = decipher.update(value.subarray(1 + nonceBytes, -tagBytes))
   try {

@@ -1,0 +1,15 @@
+// Secret keys as Node's ciphers want them. If a cipher is given the bytes of a key, Node throws and catches two errors to find out that
+// they are no key object, and that takes longer than encrypting some kilobytes.
+import { createSecretKey, type KeyObject } from 'node:crypto'
+
+const made = new WeakMap<Uint8Array, KeyObject>()
+
+/** The key object of these bytes, made once. The caller must not change them afterwards. */
+export function secretKeyOf(bytes: Uint8Array): KeyObject {
+  let key = made.get(bytes)
+  if (key === undefined) {
+    key = createSecretKey(bytes)
+    made.set(bytes, key)
+  }
+  return key
+}
