@@ -2,7 +2,7 @@
 // what it changes; server-side apply (patch/apply.ts) also gives up what it no longer mentions.
 // Source: Kubernetes documentation, "Server-Side Apply", field management; recorded answers.
 import { timestamp } from '../base/clock.ts'
-import { has, listIn, objectsIn, stringIn, withFields } from './access.ts'
+import { has, isEqual, listIn, objectsIn, stringIn, withFields } from './access.ts'
 import { isObject, metadataOf } from './encoding.ts'
 import { updateManagersMost } from './limits.ts'
 import { compare } from './patch/compare.ts'
@@ -96,13 +96,29 @@ export function claimFields(object: JsonObject, old: JsonObject | undefined, fac
   if (isReset(object)) return withManagedEntries(object, [])
   const given = managedEntries(object)
   const entries = given.length > 0 ? given : managedEntries(old)
-  const changes = compareStates(old, object, facts)
+  const changes = old === undefined ? changesOfNew(object, facts) : compareStates(old, object, facts)
   const mine = union(changes.modified, changes.added)
   const previous = entries.find((entry) => isSameManager(entry, facts.manager))
   const others = loseChanged(entries.filter((entry) => entry !== previous), changes)
   const fields = previous === undefined ? mine : difference(union(previous.fields, mine), changes.removed)
   if (mine.isEmpty()) return withManagedEntries(object, previous === undefined ? others : [...others, { ...previous, fields }])
   return withManagedEntries(object, mergeOldest([...others, { ...facts.manager, time: timestamp(facts.nowMs), fields }]))
+}
+
+/** Of each kind the last new object, and what it changed. */
+const lastNew = new WeakMap<WriteFacts['form'], { readonly alike: JsonObject; readonly resets: JsonObject; readonly changes: Comparison }>()
+
+/** What a creation changes. Controllers make many objects that differ only in fields that nobody owns: these share one answer. */
+function changesOfNew(object: JsonObject, facts: WriteFacts): Comparison {
+  const { form, resets } = facts
+  const alike = withFields(object, { metadata: withFields(metadataOf(object), { name: undefined, uid: undefined, creationTimestamp: undefined }) })
+  const last = lastNew.get(form)
+  if (last !== undefined && isEqual(last.alike, alike) && isEqual(last.resets, resets)) return last.changes
+  const { added, modified, removed } = compareStates(undefined, object, facts)
+  // As one set, which is then written as FieldsV1 only once.
+  const changes = { added: union(modified, added), modified: new FieldSet(), removed }
+  lastNew.set(form, { alike, resets, changes })
+  return changes
 }
 
 /** Too many updating managers: the oldest become one. */

@@ -253,7 +253,7 @@ export class LogFiles {
 /** An entry's payload gets its index in front, so that a scan need not decode it to find the highest. */
 function payloadOf(item: BatchItem): Uint8Array {
   if (item.type !== recordType.entry) return item.payload
-  const payload = Buffer.alloc(8 + item.payload.length)
+  const payload = Buffer.allocUnsafe(8 + item.payload.length)
   payload.writeDoubleLE(item.index, 0)
   payload.set(item.payload, 8)
   return payload

@@ -18,6 +18,16 @@ describe('objects / managed fields', () => {
     assert.deepEqual(ownersOf(created), { one: { 'f:data': { '.': {}, 'f:a': {}, 'f:b': {} } } })
   })
 
+  it('gives each of many new objects its own fields, however like the one before it is', () => {
+    const made = (object: JsonObject, more: Partial<WriteFacts> = {}): unknown => ownersOf(claimFields(object, undefined, { ...facts('one'), ...more }))
+    const data = { 'f:data': { '.': {}, 'f:a': {} } }
+    assert.deepEqual(made({ metadata: { name: 'x', uid: '1' }, data: { a: '1' } }), { one: data })
+    assert.deepEqual(made({ metadata: { name: 'y', uid: '2' }, data: { a: '1' } }, facts('two')), { two: data })
+    assert.deepEqual(made({ metadata: { name: 'y', generateName: 'y' }, data: { a: '1' } }), { one: { ...data, 'f:metadata': { 'f:generateName': {} } } })
+    assert.deepEqual(made({ metadata: { name: 'y' }, data: { b: '1' } }), { one: { 'f:data': { '.': {}, 'f:b': {} } } })
+    assert.deepEqual(made({ metadata: { name: 'y' }, data: { b: '1' } }, { resets: { 'f:data': {} } }), {})
+  })
+
   it('hands over what is changed and forgets what is removed', () => {
     const changed = claimFields({ metadata: { name: 'x' }, data: { a: '2' } }, created, facts('two', 1000))
     assert.deepEqual(ownersOf(changed), { one: { 'f:data': {} }, two: { 'f:data': { 'f:a': {} } } })
