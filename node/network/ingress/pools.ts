@@ -21,8 +21,8 @@ export interface Question {
   readonly bodyTimeout: number
 }
 
-/** Methods that may be sent again over another connection when a kept one turns out to be closed. RFC 9110, section 9.2.1. */
-const repeatable: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS'])
+/** Methods that change nothing, and so may be sent again if a connection broke before their answer. RFC 9110, section 9.2.1. */
+export const repeatable: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS'])
 
 /** A connection with one request at a time. The Client makes it anew when it is asked after its end. */
 interface Line {

@@ -1,6 +1,6 @@
 // The reverse proxy of Ingress: finds the route, asks a backend, and passes bodies and trailers on as they come in both
-// directions. A backend that refuses is passed over for another, before anything was sent. Framing is never passed through:
-// node:http and node:http2 read each message strictly and write it anew, so that no two readers can disagree.
+// directions. A backend that refuses is passed over for another, and so is one that ends before it has answered a read. Framing is
+// never passed through: node:http and node:http2 read each message strictly and write it anew, so that no two readers can disagree.
 import { type IncomingMessage, STATUS_CODES } from 'node:http'
 import type { Duplex } from 'node:stream'
 import type { Backend } from '../proxy/model.ts'
@@ -9,6 +9,7 @@ import { Doors, type IngressPorts } from './doors.ts'
 import { Copying } from './copying.ts'
 import { clientOf, type Exchange, type Sent } from './exchange.ts'
 import { type ClientFacts, edited, endToEnd, namesTwoHosts } from './forwarding.ts'
+import { repeatable } from './pools.ts'
 import { type CertificateOrigin, hostName, type RouteTable } from './routing.ts'
 import { ingressTimes } from './times.ts'
 import type { BackendFailure, Cancel, Target } from './types.ts'
@@ -20,6 +21,8 @@ export class IngressServer {
   readonly #copying: Copying
   readonly #doors: Doors
   #index: WayIndex = { routes: new Map(), rules: new Map() }
+  /** All backends of the table, as `address:port`. */
+  #inService: ReadonlySet<string> = new Set()
   #usualPorts: ReadonlySet<number> = new Set()
   /** The backend where the next request begins, so that all get their share. */
   #turn = 0
@@ -58,7 +61,8 @@ export class IngressServer {
     this.#doors.open(table.gateways?.listeners ?? [])
     this.#doors.show(table.certificates)
     const shares = (table.gateways?.routes ?? []).flatMap(({ rules }) => rules.flatMap((rule) => rule.shares.flatMap(({ target, mirrors = [] }) => [...(target === undefined ? [] : [target]), ...mirrors.map((mirror) => mirror.target)])))
-    this.#upstreams.keepOnly(new Set([...table.routes, ...shares].flatMap((target) => target.backends.map(({ address, port }) => `${address}:${port}`))))
+    this.#inService = new Set([...table.routes, ...shares].flatMap((target) => target.backends.map(keyOf)))
+    this.#upstreams.keepOnly(this.#inService)
   }
 
   #way(method: string, target: string, headers: readonly string[], { host, port, isEncrypted }: ClientFacts): Way {
@@ -110,7 +114,9 @@ export class IngressServer {
       failed: (failure) => {
         if (exchange.isOver || errand.isLate) return
         // An answer that ends too early must not look whole.
-        if (exchange.isBegun) exchange.abort()
+        if (exchange.isBegun) return exchange.abort()
+        const successor = this.#successor(exchange, backend, failure)
+        if (successor !== undefined) this.#try(exchange, successor, this.#order(successor.backends), errand)
         else if (failure === 'refused') this.#try(exchange, target, others, errand)
         else refuse(exchange, ...fault(failure, target))
       },
@@ -118,6 +124,17 @@ export class IngressServer {
     errand.cancel = cancel
     // A client that goes away takes its request with it.
     exchange.onOver(cancel)
+  }
+
+  /**
+   * Who answers in place of a backend that failed after it had left the table: its Pod is ending, and servers that end reset what they have
+   * not read yet. One that is still in the table may have died of this very request, which therefore goes to no other.
+   */
+  #successor(exchange: Exchange, backend: Backend, failure: BackendFailure): Target | undefined {
+    const maySendAgain = failure === 'refused' || (failure === 'broken' && !exchange.hasBody && repeatable.has(exchange.method))
+    if (!maySendAgain || this.#inService.has(keyOf(backend))) return undefined
+    const way = this.#way(exchange.method, exchange.target, exchange.headers, exchange.client)
+    return way.kind === 'answer' || way.target.backends.length === 0 ? undefined : way.target
   }
 
   #upgrade(incoming: IncomingMessage, socket: Duplex, head: Buffer): void {
@@ -161,6 +178,8 @@ interface Errand {
   isLate: boolean
   cancel?: Cancel
 }
+
+const keyOf = ({ address, port }: Backend): string => `${address}:${port}`
 
 function fault(failure: Exclude<BackendFailure, 'refused'>, { service }: Target): readonly [status: number, why: string] {
   switch (failure) {

@@ -104,6 +104,36 @@ describe('network / ingress / server', () => {
     deepEqual([(await ask('none.test')).status, (await ask('gone.test')).status], [503, 502])
     for (let i = 0; i < 6; i++) equal((await ask('half.test', { method: 'POST', path: '/echo', body: ['once'] })).body, 'once')
   })
+  it('a read that an ending backend resets goes to who serves now; no write does, nor what a backend resets that is still in service', async () => {
+    let isEnding = false
+    const resetting = createNetServer((socket) => void socket.once('data', () => {
+      if (isEnding) use([route('web.test', [portOf(backend)])])
+      socket.resetAndDestroy()
+    })).listen(0, '127.0.0.1')
+    await once(resetting, 'listening')
+    const { port } = resetting.address() as AddressInfo
+    const statusOf = async (asked: Asked, isHttp2 = false): Promise<number> => {
+      use([{ ...route('web.test', [port]), isHttp2 }, route('other.test', [portOf(backend)])])
+      return (await ask('web.test', asked)).status
+    }
+    equal(await statusOf({}), 502)
+    isEnding = true
+    deepEqual([await statusOf({}), await statusOf({ method: 'HEAD' }), await statusOf({}, true)], [200, 200, 200])
+    deepEqual([await statusOf({ method: 'DELETE' }), await statusOf({ method: 'POST', body: ['once'] })], [502, 502])
+    resetting.close()
+  })
+  it('if the backends of a request have all ended meanwhile, it goes to who serves now', async () => {
+    const ending = createNetServer((socket) => void socket.once('data', () => {
+      use([route('web.test', [portOf(backend)])])
+      socket.resetAndDestroy()
+    })).listen(0, '127.0.0.1')
+    await once(ending, 'listening')
+    for (let i = 0; i < 3; i++) {
+      use([route('web.test', [closed, (ending.address() as AddressInfo).port, closed])])
+      equal((await ask('web.test')).status, 200)
+    }
+    ending.close()
+  })
   it('504 when a backend says nothing for longer than its Ingress allows, in either protocol', async () => {
     const hasty = new IngressServer(() => undefined, ingressTimes)
     await hasty.start({ http: 0, https: 0 })
