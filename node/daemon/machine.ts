@@ -21,6 +21,7 @@ import type { Pod } from '../objects/generated/core-v1.ts'
 import { guestLabel } from '../objects/guest-nodes.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
 import type { Peer } from '../peer/peer.ts'
+import { hasUnreadConnections } from '../platform/kernel/tcp-sockets.ts'
 import type { Journal } from '../store/journal/journal.ts'
 import type { StateStore } from '../store/types.ts'
 import type { ClusterAccess } from './cluster-access.ts'
@@ -100,6 +101,7 @@ export async function runMachine({ clock, logger, metrics, random, store, peer, 
       runtime, clock, metrics, random, logger: logger.child('kubelet'), lease: peer.lease, takeover: peer.takeover,
       endpointsWithdrawn: (addresses, timeoutMs) =>
         endpointsWithdrawn({ membership: peer.members, find: (node) => access.endpoint(node), clock, own: (waited, ms) => network.waitEndpointOut(waited, ms), self: name }, addresses, timeoutMs),
+      hasUnreadConnections,
       rulesInForce: (timeoutMs) => network.whenInForce(timeoutMs),
       waitEndpointOut: (waited, timeoutMs) => network.waitEndpointOut(waited, timeoutMs),
       admitPod: (uid, addresses) => network.admitPod(uid, addresses),

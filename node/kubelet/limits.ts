@@ -104,6 +104,8 @@ export const resyncMs = 30_000
  * its grace period. They do within milliseconds unless they are busy; a signal before that refuses clients.
  */
 export const endpointWithdrawMs = 5_000
+/** Within the same time it waits until the Pod has read what its last clients sent, and looks this often. */
+export const unreadLookMs = 100
 /** An ending Pod waits so long, inside its grace period, for the first rules of a daemon that has just started. */
 export const firstRulesMs = 5_000
 /** Longest postStart hook; it fails then. Kubernetes knows no limit: a hook may fill a database. A preStop hook has the grace period. */

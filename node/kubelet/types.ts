@@ -25,6 +25,8 @@ export interface KubeletDeps {
   readonly takeover: TakeoverView
   /** Resolves when the live peers' rules no longer lead to these addresses; rejecting or taking long is no harm. */
   readonly endpointsWithdrawn: (addresses: readonly string[], timeoutMs: number) => Promise<void>
+  /** Whether clients wait for a server in the network of this process; if it is not given, an ending Pod does not wait for them. */
+  readonly hasUnreadConnections?: (pid: number) => Promise<boolean>
   /** Resolves once this peer's rules are those of this life of the daemon, or after `timeoutMs`. */
   readonly rulesInForce: (timeoutMs: number) => Promise<void>
   /** Resolves true when this peer's own rules no longer lead to the address, false after `timeoutMs`. */

@@ -1,13 +1,13 @@
-// Ends the containers of a Pod: first the other peers' rules let go of it, then preStop hooks, the stop signal, and a kill
-// when the grace period is over (Kubernetes documentation, Termination of Pods). Sidecars end after the others. The time
-// for the rules lies inside the grace period. It writes nothing to the API.
+// Ends the containers of a Pod: first the other peers' rules let go of it and it reads what was sent until then, then preStop hooks, the
+// stop signal, and a kill when the grace period is over (Kubernetes documentation, Termination of Pods). Sidecars end after the others.
+// The time for the rules lies inside the grace period. It writes nothing to the API.
 import { type Clock, delay } from '../../base/clock.ts'
 import type { EventRecorder } from '../../client/event-recorder.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { pods } from '../../client/resource-types.ts'
 import type { Logger } from '../../base/logger.ts'
 import { isRuntimeNotFound } from '../errors.ts'
-import { endpointWithdrawMs, firstRulesMs } from '../limits.ts'
+import { endpointWithdrawMs, firstRulesMs, unreadLookMs } from '../limits.ts'
 import { runHook } from '../probes/handlers.ts'
 import type { Runtime, RuntimeContainerStatus } from '../runtime/types.ts'
 import { containersOf, specOf } from '../view.ts'
@@ -22,6 +22,8 @@ export interface EndingDeps {
   readonly rulesInForce: (timeoutMs: number) => Promise<void>
   /** Resolves when the live peers' rules no longer lead to these addresses, or after `timeoutMs`. */
   readonly endpointsWithdrawn: (addresses: readonly string[], timeoutMs: number) => Promise<void>
+  /** Whether clients wait for a server in the network of this process; if it is not given, an ending Pod does not wait for them. */
+  readonly hasUnreadConnections?: (pid: number) => Promise<boolean>
 }
 
 /** Even a container that must end at once gets this long to do so, as in Kubernetes. */
@@ -71,7 +73,7 @@ export class Ending {
   /** Ends every container. The same holds as for `run`. */
   async endContainers(view: PodView): Promise<void> {
     const running = view.containers.filter((each) => each.state === 'running')
-    if (running.length > 0 && view.addresses.length > 0) await this.#withdraw(view.addresses)
+    if (running[0] !== undefined && view.addresses.length > 0) await this.#withdraw(view.addresses, running[0].id)
     const kinds = new Map(containersOf(view.pod).map((each) => [each.container.name, each]))
     const isSidecar = (each: RuntimeContainerStatus): boolean => kinds.get(each.name)?.kind === 'sidecar'
     await Promise.all(running.filter((each) => !isSidecar(each)).map((each) => this.endContainer(view, each, kinds.get(each.name))))
@@ -89,17 +91,28 @@ export class Ending {
     return Math.min(ms, Math.max(0, this.#deadlineMs - this.#deps.clock.bootMs()))
   }
 
-  async #withdraw(addresses: readonly string[]): Promise<void> {
+  async #withdraw(addresses: readonly string[], containerId: string): Promise<void> {
     // A daemon that has just started finds the rules of its last life in force, which lead to this Pod until the first new ones.
     await Promise.race([this.#deps.rulesInForce(this.#atMost(firstRulesMs)), this.#wasCut])
     // Half of the time stays the program's own, to end what it has begun.
     const timeoutMs = Math.min(endpointWithdrawMs, this.#atMost(Number.POSITIVE_INFINITY) / 2)
     if (timeoutMs === 0) return
     const limit = delay(this.#deps.clock, timeoutMs)
-    const done = this.#deps.endpointsWithdrawn(addresses, timeoutMs).catch((error: unknown) => {
-      this.#deps.logger.debug('a Pod ends without word that its endpoints are out', { addresses, error })
+    let isWaiting = true
+    const done = this.#deps.endpointsWithdrawn(addresses, timeoutMs).then(() => this.#whenRead(containerId, () => isWaiting)).catch((error: unknown) => {
+      this.#deps.logger.debug('a Pod ends without word that no client is left', { addresses, error })
     })
     await Promise.race([done, limit, this.#wasCut])
+    isWaiting = false
+  }
+
+  /** A server that ends resets the connections that it has not read, and on a busy machine it may not have run since they came. */
+  async #whenRead(containerId: string, isWaiting: () => boolean): Promise<void> {
+    const { runtime, clock, hasUnreadConnections } = this.#deps
+    if (hasUnreadConnections === undefined) return
+    const pid = await runtime.containerPid(containerId)
+    if (pid === undefined) return
+    while (isWaiting() && await hasUnreadConnections(pid)) await delay(clock, unreadLookMs)
   }
 
   /** Ends one container within the time that is left. Rejects with runtimeError. */

@@ -19,7 +19,7 @@ describe('kubelet / pod / ending', () => {
   const settle = async (): Promise<void> => {
     for (let i = 0; i < 5; i++) await new Promise(setImmediate)
   }
-  const ending = (graceSeconds: number): Ending => new Ending({ runtime, clock, logger: silentLogger, recorder: { event: (_, __, reason) => events.push(reason) }, rulesInForce: () => rules, endpointsWithdrawn: () => isOut }, graceSeconds)
+  const ending = (graceSeconds: number, more = {}): Ending => new Ending({ runtime, clock, logger: silentLogger, recorder: { event: (_, __, reason) => events.push(reason) }, rulesInForce: () => rules, endpointsWithdrawn: () => isOut, ...more }, graceSeconds)
   const view = (lifecycle?: object): PodView => makeView({
     pod: makePod({ containers: [named('main', lifecycle === undefined ? {} : { lifecycle })] }), sandboxes: [makeSandbox()], containers: [...runtime.containers.values()],
   })
@@ -64,6 +64,32 @@ describe('kubelet / pod / ending', () => {
     isOut = Promise.reject(new Error('no peers'))
     await ending(10).run(view())
     equal(runtime.calls.length, 4)
+  })
+  it('sends no signal while connections wait that the Pod has not read', async () => {
+    let isUnread = true
+    const done = ending(60, { hasUnreadConnections: () => Promise.resolve(isUnread) }).run(view())
+    for (let i = 0; i < 12; i++) {
+      await settle()
+      clock.advance(100)
+    }
+    await settle()
+    deepEqual(runtime.calls, [])
+    isUnread = false
+    clock.advance(100)
+    await done
+    deepEqual(runtime.calls, ['stopContainer main 59', 'stopSandbox s0'])
+  })
+  it('a Pod that never reads gets its signal after 5 s, and is not looked at any more', async () => {
+    let looks = 0
+    const done = ending(60, { hasUnreadConnections: () => Promise.resolve(++looks > 0) }).run(view())
+    await settle()
+    clock.advance(5_000)
+    await done
+    deepEqual(runtime.calls, ['stopContainer main 55', 'stopSandbox s0'])
+    const before = looks
+    clock.advance(1_000)
+    await settle()
+    equal(looks, before)
   })
   it('gives even the hurried two seconds', async () => {
     await ending(0).run(view())
