@@ -6,6 +6,7 @@ import type { Client } from '../../node/client/client.ts'
 import { deployments, horizontalPodAutoscalers } from '../../node/client/resource-types.ts'
 import { deployWebExample, removeWebExample } from '../../node/cli/examples.ts'
 import type { Pod } from '../../node/objects/generated/core-v1.ts'
+import { measureFirst } from './busy.ts'
 import { BenchCluster, describeLoad, isServing, secondsUntil, webPods } from './cluster.ts'
 import { describeKnocks, type Door, Knocking, type Knocks, webDoors } from './doors.ts'
 import { answer, benchOptions, type Figure, spread } from './figures.ts'
@@ -70,9 +71,11 @@ class Trial {
     return knocks
   }
 
+  /** What the Pods would use if they were few: the autoscaler may have kept more. */
   async #utilization(): Promise<number | undefined> {
     const { status } = await this.#client.resource(horizontalPodAutoscalers).get(name, 'default')
-    return status?.currentMetrics?.[0]?.resource?.current?.averageUtilization
+    const use = status?.currentMetrics?.[0]?.resource?.current?.averageUtilization
+    return use === undefined ? undefined : Math.round((use * (status?.currentReplicas ?? few)) / few)
   }
 
   /** Finds a pace at which the Pods are near their target: two readings of the autoscaler in a row. */
@@ -160,12 +163,15 @@ async function main(): Promise<number> {
   const options = benchOptions(process.argv.slice(2))
   const say: Say = (line) => void (options.json ? process.stderr : process.stdout).write(`${line}\n`)
   const cluster = await BenchCluster.open(options.home)
+  // Real clients have processors of their own. One that waits for these sends its requests seconds after it has connected.
+  const stepBack = measureFirst()
   try {
     const figures = await measure(cluster, options.quick, say)
     if (options.home !== undefined) await removeWebExample(await cluster.client(cluster.names[0] ?? ''))
     say(describeLoad())
     return answer(figures, options, (line) => process.stdout.write(`${line}\n`))
   } finally {
+    stepBack()
     await cluster.close()
   }
 }
