@@ -105,7 +105,8 @@ export class ByteWriter {
     this.#length += sizeBytes
     const { bytes } = this.#open
     if (this.#length > bytes.length) {
-      const grown = scratchOf(Math.max(this.#length, bytes.length * 2))
+      // A power of two: doubled from an odd size, it would pass what is kept for the next writer.
+      const grown = scratchOf(2 ** Math.ceil(Math.log2(this.#length)))
       grown.bytes.set(bytes)
       this.#scratch = grown
     }

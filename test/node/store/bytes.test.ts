@@ -5,7 +5,8 @@ import { journalFrameBytes } from '../../../node/store/limits.ts'
 
 describe('store / bytes', () => {
   it('a writer of a whole frame of the journal leaves its memory to the next', () => {
-    const first = new ByteWriter()
+    // Whatever size it has grown from.
+    const first = new ByteWriter().raw(new Uint8Array(600_000))
     while (first.length < journalFrameBytes) first.raw(new Uint8Array(3_000))
     const memory = first.written().buffer
     first.release()
