@@ -126,6 +126,7 @@ export class ApiServer implements Startable {
     const cohorts = new Cohorts(deps.clock, areProcessorsShort)
     this.#listeners = options.addresses.map(() => new Listener(options.serving, {
       serve: (exchange) => cohorts.join().then(() => front.serve(exchange)),
+      accepted: () => cohorts.accepted(),
       upgrade: (request, socket, head) => void this.#upgrades.handle(request, socket, head),
     }, connections))
   }

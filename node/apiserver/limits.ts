@@ -27,6 +27,10 @@ export const maxStrangers = 1_000
 export const strangerLifeMs = 120_000
 /** The same before TLS is done. */
 export const handshakeMostMs = 10_000
+/** If a connection is silent for this long, the kernel asks whether the client's machine still has it, and ends it otherwise. */
+export const keepAliveMs = 180_000
+/** Requests that come in crowds let so many new connections go first. More: a flood of connections holds them up for longer. */
+export const acceptedFirstMost = 16
 /** If processors are short, requests that come in crowds wait so long for more. Twice as long saved no more than the noise hides. */
 export const cohortWaitMs = 2
 /** If processors are short, a watch rests so long after it has written. Longer: clients hear later. With half of it nothing was saved. */

@@ -88,6 +88,9 @@ async function moves(cluster: BenchCluster, clients: ReadonlyMap<string, Client>
     if (visited.some((machine, number) => log[number] !== machine)) throw new Error(`the data did not come along: ${log.join()} after ${visited.join()}`)
     say(`${victim} killed: its Pod was Ready elsewhere with its data after ${took.at(-1)?.toFixed(2)} s`)
     await cluster.local.startMachine(victim)
+    // A machine that has started does not answer yet, and whatever comes next may ask this one.
+    const back = await secondsUntil(performance.now(), timeoutSeconds, () => cluster.allReady(clientOf(victim)), 500)
+    if (Number.isNaN(back)) throw new Error(`${victim} was not back within ${timeoutSeconds} s`)
   }
   return spread('machine killed: StatefulSet Ready elsewhere with its data', took, 's', bounds.movedSeconds)
 }

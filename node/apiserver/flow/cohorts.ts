@@ -2,7 +2,7 @@
 // cost less, and they share their messages to other peers as well. Who may go first is the business of flow-control.ts.
 import { type Clock, delay } from '../../base/clock.ts'
 import { endOfTurn } from '../../platform/turn.ts'
-import { cohortWaitMs } from '../limits.ts'
+import { acceptedFirstMost, cohortWaitMs } from '../limits.ts'
 
 /** The gate that all requests over HTTP pass before they are served. */
 export class Cohorts {
@@ -11,6 +11,7 @@ export class Cohorts {
   #gathering: Promise<void> | undefined
   /** Of the cohort that gathers, or else of the last. */
   #size = 0
+  #hasAccepted = false
 
   constructor(clock: Clock, areProcessorsShort: () => boolean) {
     this.#clock = clock
@@ -28,9 +29,22 @@ export class Cohorts {
     return this.#gathering
   }
 
+  /** The server has accepted a connection, so more may be waiting. */
+  accepted(): void {
+    this.#hasAccepted = true
+  }
+
   async #gather(waits: boolean): Promise<void> {
     if (waits) await delay(this.#clock, cohortWaitMs)
     await endOfTurn()
+    // Node accepts one connection in a turn, and crowds make turns long. So they wait for some short turns.
+    for (let turns = 0; this.#hasAcceptedSinceAsked() && this.#size > 1 && turns < acceptedFirstMost; turns++) await endOfTurn()
     this.#gathering = undefined
+  }
+
+  #hasAcceptedSinceAsked(): boolean {
+    const hasAccepted = this.#hasAccepted
+    this.#hasAccepted = false
+    return hasAccepted
   }
 }

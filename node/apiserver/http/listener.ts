@@ -12,7 +12,7 @@ import { dropUnsigned } from '../../platform/tls-clients.ts'
 import { cannotListen } from '../errors.ts'
 import { clientCertificate, connectionOf, exchangeOfHttp1, exchangeOfHttp2 } from '../exchange.ts'
 import type { Exchange } from '../exchange.ts'
-import { handshakeMostMs } from '../limits.ts'
+import { handshakeMostMs, keepAliveMs } from '../limits.ts'
 import type { Connections } from './connections.ts'
 
 export interface ServingCertificate {
@@ -25,6 +25,8 @@ export interface ServingCertificate {
 
 export interface ListenerHandlers {
   readonly serve: (exchange: Exchange) => Promise<void>
+  /** A client has connected. */
+  readonly accepted?: () => void
   readonly upgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void
 }
 
@@ -36,6 +38,8 @@ export class Listener {
   constructor(serving: ServingCertificate, handlers: ListenerHandlers, connections?: Connections) {
     this.#server = createSecureServer({
       ...secureContext(serving), allowHTTP1: true, requestCert: true, rejectUnauthorized: false,
+      // Unlike Node's other HTTP servers, this one leaves Nagle's algorithm on: a packet would wait up to 40 ms for the receipt of the last.
+      noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs,
       handshakeTimeout: handshakeMostMs, maxSessionMemory: 64, settings: { maxConcurrentStreams: 250, initialWindowSize: 1 << 20 },
     })
     const server = this.#server
@@ -50,6 +54,7 @@ export class Listener {
     server.on('upgrade', handlers.upgrade)
     server.on('connection', (socket: Socket) => {
       this.#track(socket)
+      handlers.accepted?.()
       if (connections === undefined) return
       const name = connectionOf(socket)
       if (connections.opened(socket)) socket.once('close', () => connections.closed(name))

@@ -92,7 +92,7 @@ export class DnsServer {
     this.#udp = udp
     udp.on('message', (message, from) => this.#overUdp(message, from))
     udp.on('error', (error) => this.#deps.logger.warn('the DNS socket failed', { error }))
-    const tcp = createServer((socket) => this.#overTcp(socket))
+    const tcp = createServer({ noDelay: true }, (socket) => this.#overTcp(socket))
     this.#tcp = tcp
     tcp.maxConnections = dnsTcpConnections
     await new Promise<void>((resolve, reject) => {

@@ -152,7 +152,7 @@ export class Doors {
   /** For a port besides the usual one, or that one. */
   #createSecure(port?: number): TlsServer {
     const server = createTlsServer({
-      ALPNProtocols: ['h2', 'http/1.1'], ecdhCurve: keyExchange, handshakeTimeout: this.#times.headersMs,
+      ALPNProtocols: ['h2', 'http/1.1'], ecdhCurve: keyExchange, noDelay: true, handshakeTimeout: this.#times.headersMs,
       SNICallback: (name, done) => done(null, this.#context(name, port)),
     }, (socket) => void (socket.alpnProtocol === 'h2' ? this.#multiplexed : this.#plain).emit('connection', socket))
     // Not even the end of the time for it ends a handshake, unless it is ended here.

@@ -2,7 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { Cohorts } from '../../../../node/apiserver/flow/cohorts.ts'
 import { shortageOf } from '../../../../node/apiserver/flow/shortage.ts'
-import { cohortWaitMs, shortageSpanMs } from '../../../../node/apiserver/limits.ts'
+import { acceptedFirstMost, cohortWaitMs, shortageSpanMs } from '../../../../node/apiserver/limits.ts'
 import { endOfTurn } from '../../../../node/platform/turn.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
@@ -57,6 +57,25 @@ describe('apiserver / cohorts', () => {
       await one.arrive(name)
     }
     deepEqual(one.begun, ['a', 'b', 'c'])
+  })
+
+  it('lets new connections go before a crowd, one in each turn, but only so many', async () => {
+    const acceptedBefore = async (requests: number, waiting: number) => {
+      const { cohorts } = world()
+      const begun: unknown[] = []
+      for (let at = 0; at < requests; at++) void cohorts.join().then(() => begun.push(at))
+      let accepted = 0
+      while (begun.length === 0) {
+        if (accepted < waiting) {
+          accepted++
+          cohorts.accepted()
+        }
+        await endOfTurn()
+        await new Promise((resolve) => process.nextTick(resolve))
+      }
+      return accepted
+    }
+    deepEqual([await acceptedBefore(2, 5), await acceptedBefore(2, 100), await acceptedBefore(1, 100)], [5, acceptedFirstMost + 1, 1])
   })
 
   it('gathers a crowd for a moment from its first request, as long as processors are short', async () => {

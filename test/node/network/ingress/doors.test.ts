@@ -10,6 +10,7 @@ import { createAuthority } from '../../../../node/identity/ca.ts'
 import { IngressServer } from '../../../../node/network/ingress/server.ts'
 import { isIpv6On } from '../../../../node/platform/ipv6.ts'
 import { ingressTimes } from '../../../../node/network/ingress/times.ts'
+import { delayedAckMs, leastGapMs } from '../../../support/answers-in-parts.ts'
 
 const times = { ...ingressTimes, headersMs: 200, requestMs: 600, idleMs: 600, checkEveryMs: 20 }
 type Headers = IncomingHttpHeaders & IncomingHttpStatusHeader
@@ -67,6 +68,7 @@ describe('network / ingress / doors', () => {
         outgoing.write('first ')
         setTimeout(() => outgoing.end('second'), 2 * times.requestMs)
       } else if (incoming.url === '/empty') outgoing.writeHead(204).end()
+      else if (incoming.url === '/parts') outgoing.write('first ', () => setTimeout(() => outgoing.end('second'), 5))
       else if (incoming.url === '/big') {
         outgoing.once('close', () => (cutOff += outgoing.writableFinished ? 0 : 1))
         outgoing.end(Buffer.alloc(50_000_000, 'x'))
@@ -106,6 +108,11 @@ describe('network / ingress / doors', () => {
     await Promise.all([proxy.stop(), impatient.stop(), restless.stop()])
     backend.closeAllConnections()
     backend.close()
+  })
+
+  it('passes a part of an answer on over TLS without waiting for the receipt of the last', async () => {
+    const gapMs = await leastGapMs({ host: '127.0.0.1', port: proxy.ports().https, servername: 'web.test', path: '/parts', headers: { host: 'web.test' } })
+    ok(gapMs < delayedAckMs / 2, `${gapMs} ms`)
   })
 
   it('a silent answer goes on, however long nothing comes, for clients of either version', async () => {

@@ -1,0 +1,28 @@
+// The sockets of the API server send at once.
+import { ok } from 'node:assert/strict'
+import { setTimeout } from 'node:timers/promises'
+import type { Exchange } from '../../../../node/apiserver/exchange.ts'
+import { Listener } from '../../../../node/apiserver/http/listener.ts'
+import { delayedAckMs, leastGapMs } from '../../../support/answers-in-parts.ts'
+import { testCertificates } from '../../../support/test-certificates.ts'
+
+async function serve(exchange: Exchange) {
+  const sink = exchange.begin(200, {})
+  await sink.write(Buffer.from('first'))
+  await setTimeout(5)
+  await sink.write(Buffer.from('second'))
+  sink.end()
+}
+
+describe('apiserver / http / listener', () => {
+  it('sends an event over HTTP/1.1 without waiting for the receipt of the last', async () => {
+    const { ca, server } = await testCertificates()
+    const listener = new Listener({ certificate: server.certificate, privateKey: server.key, clientCa: ca }, { serve, upgrade: () => undefined })
+    try {
+      const gapMs = await leastGapMs({ host: '127.0.0.1', port: await listener.listen('127.0.0.1', 0) })
+      ok(gapMs < delayedAckMs / 2, `${gapMs} ms`)
+    } finally {
+      await listener.close()
+    }
+  })
+})
