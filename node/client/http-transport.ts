@@ -3,7 +3,7 @@
 import type { Agent, Dispatcher } from 'undici'
 import { unreachableServers } from './errors.ts'
 import { eventsOf, refusalOf, valueOf } from './http-answers.ts'
-import { httpHeadersTimeoutMs } from './limits.ts'
+import { httpConnectMs, httpHeadersTimeoutMs, httpOnlyConnectMs } from './limits.ts'
 import type { ApiRequest, ApiWatchEvent, Transport } from './types.ts'
 
 export interface HttpTransportOptions {
@@ -33,8 +33,11 @@ export function httpTransport(options: HttpTransportOptions): HttpTransport {
 /** Loads undici only now: every command and the daemon load this file, and few of them speak HTTP. */
 async function createAgent(options: HttpTransportOptions): Promise<Agent> {
   const { Agent } = await import('undici')
+  const { createSecureContext } = await import('node:tls')
+  // One for all connections: to read the keys takes longer than a handshake.
+  const secureContext = createSecureContext({ ca: options.ca, cert: options.certificate, key: options.key })
   return new Agent({
-    connect: { ca: options.ca, cert: options.certificate, key: options.key, servername: options.serverName, timeout: 3_000 },
+    connect: { secureContext, servername: options.serverName, timeout: options.servers.length > 1 ? httpConnectMs : httpOnlyConnectMs },
     headersTimeout: httpHeadersTimeoutMs, bodyTimeout: 0, allowH2: false,
   })
 }

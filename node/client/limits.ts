@@ -34,6 +34,10 @@ export const eventBatchMost = 64
 /** Longest line of a watch stream over HTTP; a longer one ends the watch with an error. */
 export const watchLineMostBytes = 8 * 1024 * 1024
 
+/** Time for a connection over HTTP with its handshake: if there are other addresses to try, and if there are none, as in kubectl. */
+export const httpConnectMs = 3_000
+export const httpOnlyConnectMs = 10_000
+
 /** Time for the headers of an answer over HTTP; then the request fails. */
 export const httpHeadersTimeoutMs = 65_000
 

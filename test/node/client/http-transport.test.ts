@@ -2,10 +2,14 @@
 // and several addresses of which some are dead.
 import assert from 'node:assert/strict'
 import { createServer, type RequestListener, type Server } from 'node:http'
+import { createServer as createSecureServer } from 'node:https'
+import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import { ApiError } from '../../../node/client/errors.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { type HttpTransport, httpTransport } from '../../../node/client/http-transport.ts'
+import { httpConnectMs } from '../../../node/client/limits.ts'
 import { configMaps } from '../../../node/client/resource-types.ts'
+import { testCertificates } from '../../support/test-certificates.ts'
 
 describe('client / http transport', () => {
   let server: Server
@@ -64,6 +68,20 @@ describe('client / http transport', () => {
     await assert.rejects(watching, (error) => error instanceof ApiError && error.code === 410)
     assert.deepEqual(seen, ['ADDED ä', 'MODIFIED ä'])
     assert.deepEqual(requests, ['GET /w?watch=true'])
+  })
+
+  it('waits for the handshake of a busy server if there is no other, and shows it the certificate', async () => {
+    const { ca, server: { certificate, key }, admin } = await testCertificates()
+    const secure = createSecureServer({ cert: certificate, key, ca, requestCert: true }, (_, response) => response.end('{"late":true}'))
+    const busy = createTcpServer((socket) => setTimeout(() => secure.emit('connection', socket), httpConnectMs + 1_500))
+    await new Promise<void>((resolve) => busy.listen(0, '127.0.0.1', resolve))
+    const only = httpTransport({ servers: [`https://127.0.0.1:${(busy.address() as AddressInfo).port}`], ca, certificate: admin.cert, key: admin.key })
+    try {
+      assert.deepEqual(await only.send({ method: 'GET', path: '/api' }), { late: true })
+    } finally {
+      await only.close()
+      busy.close()
+    }
   })
 
   it('names all addresses when none answers', async () => {
