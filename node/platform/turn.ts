@@ -19,3 +19,18 @@ export function endOfTurn(): Promise<void> {
   }))
   return ending
 }
+
+let tick = 0
+let isTickEnding = false
+
+/** The same number until no promise is left to go on, which is when Node sends what was written to an HTTP answer. Ask after an `await`. */
+export function currentTick(): number {
+  if (!isTickEnding) {
+    isTickEnding = true
+    process.nextTick(() => {
+      isTickEnding = false
+      tick++
+    })
+  }
+  return tick
+}

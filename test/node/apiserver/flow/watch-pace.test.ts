@@ -51,6 +51,15 @@ describe('apiserver / watch pace', () => {
     deepEqual(one.written, [1, 2, 3, 4, 5])
   })
 
+  it('sends no second packet for an event that comes later in the same turn', async () => {
+    const one = world(true)
+    for (const event of [1, 2]) setImmediate(() => void one.sink.write(Uint8Array.of(event)))
+    await turns()
+    deepEqual(one.written, [1])
+    await one.happen(watchGatherMs)
+    deepEqual(one.written, [1, 2])
+  })
+
   it('goes on as soon as a slow client has taken the last event', async () => {
     const one = world(true, () => endOfTurn().then(() => true))
     await one.happen(0, 1, 2, 3)
