@@ -10,6 +10,7 @@ import { failureCode } from '../platform/failures.ts'
 import { endOfTurn } from '../platform/turn.ts'
 import { ByteReader, ByteWriter } from './bytes.ts'
 import { directoryInUse, stateDamaged, stateUnwritable } from './errors.ts'
+import { stateBlockBytes, stateReadBytes } from './limits.ts'
 import { decodeHeader, decodePast, encodeHeader, readResult, readRow, rebuildPast, writePast, writeResult, writeRow } from './row-codec.ts'
 import type { LogIndex, PeerId } from '../../protocol/base/ids.ts'
 import type { StateHeader } from '../../protocol/state/machine.ts'
@@ -47,7 +48,7 @@ const generationPrefix = (generation: number): string => `g${digits(generation, 
 
 /** Opens the database and syncs nothing yet. Throws `directoryInUse`, `stateDamaged`, or `stateUnwritable` for a disk that fails or is full: what is on it may be whole. */
 export async function openDatabase(directory: string): Promise<StateDatabase> {
-  const database: StateDatabase = new Level(directory, { keyEncoding: 'utf8', valueEncoding: 'view' })
+  const database: StateDatabase = new Level(directory, { keyEncoding: 'utf8', valueEncoding: 'view', blockSize: stateBlockBytes })
   try {
     await database.open()
   } catch (error) {
@@ -85,7 +86,7 @@ async function readGeneration(database: StateDatabase, generation: number, heade
   const rows: Row[] = []
   const results: ResultRow[] = []
   const stored: StoredPast[] = []
-  const iterator = database.iterator({ gte: prefix, lt: `${prefix}~` })
+  const iterator = database.iterator({ gte: prefix, lt: `${prefix}~`, highWaterMarkBytes: stateReadBytes })
   try {
     for (let batch = await iterator.nextv(1000); batch.length > 0; batch = await iterator.nextv(1000)) {
       for (const [key, value] of batch) {

@@ -35,6 +35,15 @@ export const replayBatchBytes = 256 * 1024 * 1024
 /** Pause before a failed write to the state's files is tried again, after they were opened anew. */
 export const persistRetryMs = 2_000
 
+/**
+ * Rows that level compresses and writes together. Its own 4 KiB suit those who read single rows, which nobody does here: objects that
+ * are alike take far less in large blocks, and level writes them again and again.
+ */
+export const stateBlockBytes = 64 * 1024
+
+/** Rows that level's thread hands over at a time while the state is read. */
+export const stateReadBytes = 1024 * 1024
+
 /** Rows in one chunk of a snapshot, before compression. A chunk may be longer by one row. */
 export const snapshotChunkBytes = 512 * 1024
 
