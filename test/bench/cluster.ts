@@ -79,7 +79,7 @@ export class BenchCluster {
   /** A client of one peer's own API, past the relay, the same for root and for an ordinary user. */
   async client(name: string): Promise<Client> {
     const { address } = this.local.machine(name)
-    const door = createServer((near) => {
+    const door = createServer({ noDelay: true }, (near) => {
       const far = openTunnel(yardLayout(this.home).tunnel, address, apiPort)
       for (const [one, other] of [[near, far], [far, near]] as const) {
         one.on('error', () => other.destroy())
