@@ -90,7 +90,7 @@ export const backupLookMs = 5_000
 /** A restore plans so many objects before others get their turn. */
 export const restorePortion = 50
 /** It writes so many objects, or so many bytes of them, in one transaction. Fewer: slower; more: others wait longer. */
-export const restoreWrites = 50
+export const restoreWrites = 64
 export const restoreWriteBytes = 256 * 1024
 /** After each of them it rests, so that the peers serve others, whose writes wait in the same line; and while it reads and plans, as a backup does. */
 export const restoreWritePace: PaceOptions = { workMs: 0, restMs: 15, restMostMs: 30 }

@@ -270,7 +270,8 @@ class Restorer {
         }
         const item = this.#prepared(candidate, outcome)
         // What others in the same transaction would only make, such as its namespace, is no condition that holds.
-        if (waiting.some((one) => one.keys.has(namespaceKey(candidate.place.namespace)))) await flush()
+        const home = namespaceKey(candidate.place.namespace)
+        if (waiting.some((one) => one.keys.has(home))) await flush()
         waiting.push(item)
         waitingBytes += item.sizeBytes
         if (waiting.length >= restoreWrites || waitingBytes >= restoreWriteBytes) await flush()
