@@ -2,9 +2,9 @@
 // is on its way counts on its node already (assumed), so that the next decision sees it.
 // It holds no rules; plugins read it.
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
-import { hostPorts, type HostPort } from '../objects/pods/host-ports.ts'
+import { hostPorts } from '../objects/pods/host-ports.ts'
 import { isPodTerminal, priorityOf } from '../objects/pods/lifecycle.ts'
-import { type Amounts, amountsOf, podRequests, podScoringRequests } from '../objects/pods/requests.ts'
+import { amountsOf, podRequests, podScoringRequests } from '../objects/pods/requests.ts'
 import type { ClusterState, NodeState, Surroundings } from './types.ts'
 
 /** One node's mutable sums. */
@@ -13,10 +13,13 @@ class Tally {
   readonly pods = new Map<string, Pod>()
   readonly requested = new Map<string, number>()
   readonly weighed = new Map<string, number>()
+  /** The few that have host ports or affinities, so that a change of one Pod need not look into all. */
+  readonly #particular = new Map<string, Pod>()
   #state: NodeState | undefined
 
   add(uid: string, pod: Pod): void {
     this.pods.set(uid, pod)
+    if (hasAffinity(pod) || hostPorts(pod).length > 0) this.#particular.set(uid, pod)
     this.#count(pod, 1)
   }
 
@@ -24,6 +27,7 @@ class Tally {
     const pod = this.pods.get(uid)
     if (pod === undefined) return
     this.pods.delete(uid)
+    this.#particular.delete(uid)
     this.#count(pod, -1)
   }
 
@@ -40,16 +44,20 @@ class Tally {
 
   state(): NodeState | undefined {
     if (this.node === undefined) return undefined
-    this.#state ??= stateOf(this.node, [...this.pods.values()], this.requested, this.weighed)
+    this.#state ??= this.#stateOf(this.node)
     return this.#state
+  }
+
+  #stateOf(node: Node): NodeState {
+    const particular = [...this.#particular.values()]
+    return {
+      node, pods: [...this.pods.values()], podsWithAffinity: particular.filter(hasAffinity), hostPorts: particular.flatMap((pod) => hostPorts(pod)),
+      requested: new Map(this.requested), weighed: new Map(this.weighed), allocatable: amountsOf(node.status?.allocatable ?? node.status?.capacity),
+    }
   }
 }
 
-function stateOf(node: Node, pods: readonly Pod[], requested: Amounts, weighed: Amounts): NodeState {
-  const ports: readonly HostPort[] = pods.flatMap((pod) => hostPorts(pod))
-  const podsWithAffinity = pods.filter(({ spec }) => spec?.affinity?.podAffinity !== undefined || spec?.affinity?.podAntiAffinity !== undefined)
-  return { node, pods, podsWithAffinity, requested: new Map(requested), weighed: new Map(weighed), allocatable: amountsOf(node.status?.allocatable ?? node.status?.capacity), hostPorts: ports }
-}
+const hasAffinity = ({ spec }: Pod): boolean => spec?.affinity?.podAffinity !== undefined || spec?.affinity?.podAntiAffinity !== undefined
 
 /** The node's state with other Pods on it. */
 function withPods(state: NodeState, pods: readonly Pod[]): NodeState {
