@@ -147,12 +147,14 @@ export function mapItems(object: JsonObject, name: string, change: (item: JsonOb
 }
 
 /** Whether two values are the same JSON; the order of fields does not matter, absent and undefined are the same. */
-export function isEqual(left: Json | undefined, right: Json | undefined): boolean {
+export function isEqual(left: unknown, right: unknown): boolean {
   if (left === right) return true
   if (Array.isArray(left)) return Array.isArray(right) && left.length === right.length && left.every((item, at) => isEqual(item, right[at]))
-  if (!isObject(left) || !isObject(right)) return false
+  if (!hasFields(left) || !hasFields(right)) return false
   for (const name of Object.keys(left)) {
     if (!isEqual(left[name], Object.hasOwn(right, name) ? right[name] : undefined)) return false
   }
-  return Object.keys(right).every((name) => right[name] === undefined || left[name] !== undefined)
+  return Object.keys(right).every((name) => right[name] === undefined || Object.hasOwn(left, name))
 }
+
+const hasFields = (value: unknown): value is { readonly [name: string]: unknown } => typeof value === 'object' && value !== null && !Array.isArray(value)

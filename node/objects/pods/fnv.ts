@@ -1,5 +1,6 @@
 // Short names out of contents: a 32-bit FNV-1a digest in letters that form no words, and JSON in one fixed order.
 // They make names of children deterministic, so that a repeated create meets its first self. They are not for secrets.
+import { isEqual } from '../access.ts'
 
 const alphabet = 'bcdfghjklmnpqrstvwxz2456789'
 
@@ -40,5 +41,5 @@ export function orderedJson(value: unknown): string {
 
 /** Whether two JSON values are equal; undefined fields count as absent. */
 export function sameJson(left: unknown, right: unknown): boolean {
-  return left === right || orderedJson(left) === orderedJson(right)
+  return isEqual(left, right)
 }

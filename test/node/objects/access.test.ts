@@ -26,5 +26,6 @@ describe('objects / access', () => {
   it('compares by content', () => {
     assert.ok(isEqual({ a: 1, b: [1, { c: null }] }, { b: [1, { c: null }], a: 1, d: undefined }))
     assert.ok(!isEqual({ a: 1 }, { a: 1, b: 2 }) && !isEqual([1, 2], [2, 1]) && !isEqual({ a: null }, {}))
+    assert.ok(!isEqual({}, { constructor: 'x' }) && !isEqual({ toString: 'x' }, {}) && !isEqual({ a: undefined }, { a: 1 }))
   })
 })
