@@ -17,7 +17,12 @@ const settledAfterMs = 30_000
  * objects it takes 200 ms. And as long as it works, V8 collects by itself, little by little.
  */
 const restfulShare = 0.05
+/** The same for all threads together, in processors: every write waits for the peer thread and the log's, however little these have to do. */
+const restfulProcessShare = 0.2
 const lookMs = 5_000
+
+/** Whether a pause would be noticed, by the share of the last seconds that this thread has worked, and all threads of the process. */
+export const isAtWork = (threadShare: number, processShare: number): boolean => threadShare > restfulShare || processShare > restfulProcessShare
 
 /** From here on a heap has many objects that stay. */
 export const largeHeapBytes = 100 * 1024 * 1024
@@ -31,9 +36,11 @@ export function settle(collected?: () => void): void {
 function lookAfter(waitMs: number, collected: (() => void) | undefined): void {
   setTimeout(() => {
     const before = performance.eventLoopUtilization()
+    const usedBefore = process.cpuUsage()
     setTimeout(() => {
+      const { user, system } = process.cpuUsage(usedBefore)
       // Peers of one machine come to rest together. If all collected at once, the leader would be silent for long enough to be replaced.
-      if (performance.eventLoopUtilization(before).utilization > restfulShare || threadsWait()) return lookAfter(0, collected)
+      if (isAtWork(performance.eventLoopUtilization(before).utilization, (user + system) / 1000 / lookMs) || threadsWait()) return lookAfter(0, collected)
       collectGarbage()
       collected?.()
     }, lookMs).unref()
