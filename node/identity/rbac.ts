@@ -3,7 +3,7 @@
 // Source: Kubernetes API reference, rbac.authorization.k8s.io/v1; documentation, "Using RBAC Authorization".
 import { isObject, metadataOf } from '../objects/encoding.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
-import { mastersGroup, serviceAccountOf } from './users.ts'
+import { mastersGroup, serviceAccountOf, serviceAccountUser } from './users.ts'
 import type { User } from './users.ts'
 
 /** What is to be allowed: a resource, or a path of the server. */
@@ -29,8 +29,9 @@ export interface Decision {
 export interface RbacSource {
   clusterRole(name: string): JsonObject | undefined
   role(namespace: string, name: string): JsonObject | undefined
-  clusterRoleBindings(): Iterable<JsonObject>
-  roleBindings(namespace: string): Iterable<JsonObject>
+  /** Bindings that do not name the user or a group of theirs may be left out. */
+  clusterRoleBindings(user: User): Iterable<JsonObject>
+  roleBindings(namespace: string, user: User): Iterable<JsonObject>
 }
 
 export interface PolicyRule {
@@ -62,7 +63,7 @@ export function authorize(user: User, attributes: AccessAttributes, source: Rbac
 
 /** All rules that a user has in a namespace, cluster-wide ones first. */
 export function* grantedRules(user: User, namespace: string, source: RbacSource): Iterable<GrantedRules> {
-  for (const binding of source.clusterRoleBindings()) {
+  for (const binding of source.clusterRoleBindings(user)) {
     const subject = matchingSubject(binding, user, '')
     if (subject === undefined) continue
     const role = roleName(binding)
@@ -70,7 +71,7 @@ export function* grantedRules(user: User, namespace: string, source: RbacSource)
     yield { rules, by: `RBAC: allowed by ClusterRoleBinding "${text(metadataOf(binding)['name'])}" of ClusterRole "${role}" to ${subject}` }
   }
   if (namespace === '') return
-  for (const binding of source.roleBindings(namespace)) {
+  for (const binding of source.roleBindings(namespace, user)) {
     const subject = matchingSubject(binding, user, namespace)
     if (subject === undefined) continue
     const role = roleName(binding)
@@ -82,9 +83,19 @@ export function* grantedRules(user: User, namespace: string, source: RbacSource)
   }
 }
 
+/** Objects never change, and the usual roles have dozens of rules. */
+const rulesByRole = new WeakMap<JsonObject, readonly PolicyRule[]>()
+
 /** The rules of a role object. */
 export function rulesOf(role: JsonObject | undefined): readonly PolicyRule[] {
-  return list(role?.['rules']).filter(isObject).map((rule) => ({
+  if (role === undefined) return []
+  const rules = rulesByRole.get(role) ?? readRules(role)
+  rulesByRole.set(role, rules)
+  return rules
+}
+
+function readRules(role: JsonObject): readonly PolicyRule[] {
+  return list(role['rules']).filter(isObject).map((rule) => ({
     verbs: strings(rule['verbs']),
     apiGroups: strings(rule['apiGroups']),
     resources: strings(rule['resources']),
@@ -136,6 +147,14 @@ function includesRule(held: PolicyRule, single: PolicyRule): boolean {
   if (!has(held.apiGroups, single.apiGroups[0] ?? '') || !resourceMatches(held.resources, resource, subresource)) return false
   const [name] = single.resourceNames
   return held.resourceNames.length === 0 || (name !== undefined && held.resourceNames.includes(name))
+}
+
+/** The names of all users and groups to whom a binding may apply; service accounts by their names as users. */
+export function subjectNames(binding: JsonObject, bindingNamespace: string): readonly string[] {
+  return list(binding['subjects']).filter(isObject).map((subject) => {
+    const name = text(subject['name'])
+    return subject['kind'] === 'ServiceAccount' ? serviceAccountUser(text(subject['namespace']) || bindingNamespace, name, undefined).name : name
+  })
 }
 
 function matchingSubject(binding: JsonObject, user: User, bindingNamespace: string): string | undefined {

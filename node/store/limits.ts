@@ -9,6 +9,9 @@ export const historyBytes = 64 * 1024 * 1024
 /** What a remembered transaction or event costs beside its values. */
 export const historyOverheadBytes = 300
 
+/** Lists of rows that were read and have not changed since. At the bound all are forgotten; one of over an eighth of it is not kept. */
+export const keptRangesBytes = 1024 * 1024
+
 /** Events waiting in one watch. Beyond it, or when history has forgotten the first of them, the watch ends with `behind`, and its consumer lists again. */
 export const watchQueueEvents = 10_000
 

@@ -2,7 +2,8 @@
 // and its twin in memory are both this, with and without a disk behind it. It uses no disk, clock or thread of its own.
 import { StateMachine } from '../../protocol/state/machine.ts'
 import { expired } from './errors.ts'
-import { History, rankBehind } from './history.ts'
+import { History, keyOf, rankBehind } from './history.ts'
+import { KeptRanges } from './kept-ranges.ts'
 import { appliedIndexGauge, keysGauge, revisionGauge } from './metrics.ts'
 import { checkpointEntries, keptCheckpoints } from './limits.ts'
 import { Waiters } from './waiters.ts'
@@ -30,6 +31,7 @@ export interface StateChange {
 export class LocalState implements StateReader {
   #machine = new StateMachine()
   readonly #history = new History()
+  readonly #ranges = new KeptRanges()
   readonly #hub: WatchHub
   readonly #revisionWaiters: Waiters
   readonly #indexWaiters: Waiters
@@ -55,6 +57,7 @@ export class LocalState implements StateReader {
   replace(machine: StateMachine, floor: number, past: readonly PastTransaction[]): void {
     this.#machine = machine
     this.#checkpoints = []
+    this.#ranges.clear()
     this.#history.reset(floor, past)
     this.#hub.replaced()
     this.#advanced()
@@ -65,6 +68,7 @@ export class LocalState implements StateReader {
     const results: AppliedCommand[] = []
     for (const entry of entries) {
       const applied = this.#machine.apply(entry)
+      for (const event of applied.events) this.#ranges.changed(keyOf(event))
       if (applied.index % checkpointEntries === 0) this.#note({ index: applied.index, hash: this.#machine.header().hash })
       const past = this.#history.add(applied)
       const forgotten = this.#history.forget(applied.timeMs)
@@ -108,6 +112,14 @@ export class LocalState implements StateReader {
   }
 
   range(prefix: string, options: RangeOptions = {}): RangeResult {
+    if (options.after !== undefined || options.limit !== undefined) return this.#page(prefix, options)
+    const kept = this.#ranges.get(prefix)
+    const items = kept ?? [...this.#machine.keys.rows(prefix)]
+    if (kept === undefined) this.#ranges.keep(prefix, items)
+    return { items, remaining: 0, revision: this.revision() }
+  }
+
+  #page(prefix: string, options: RangeOptions): RangeResult {
     const keys = this.#machine.keys
     const items: StoredValue[] = []
     const limit = options.limit ?? Number.POSITIVE_INFINITY
@@ -117,7 +129,7 @@ export class LocalState implements StateReader {
       if (!isWhole) break
       items.push(row)
     }
-    // Counting keys takes longer than reading a few, and each write reads a dozen short ranges.
+    // Counting keys takes longer than reading a few.
     if (isWhole) return { items, remaining: 0, revision: this.revision() }
     const last = items.at(-1)?.key ?? options.after
     const passed = last === undefined ? keys.rank(prefix) : rankBehind(keys, prefix, last)
