@@ -51,6 +51,13 @@ export const unreachableServers = defineError<{ readonly servers: readonly strin
   remedy: 'Check that a peer is running at one of these addresses (shoal status) and that port 6443 can be reached.',
 })
 
+/** TLS cannot use the certificate or the key that a client was given. */
+export const badCredentials = defineError<{ readonly reason: string }>({
+  code: 'SHOAL_BAD_CREDENTIALS',
+  message: ({ reason }) => `the client certificate or its key cannot be used: ${reason}`,
+  remedy: 'Both must be PEM and belong together. `shoal kubeconfig` on a peer prints a kubeconfig with new ones.',
+})
+
 /** A watch sent more than fits into memory without a line's end. */
 export const watchLineTooLong = defineError<{ readonly mostBytes: number }>({
   code: 'SHOAL_WATCH_LINE_TOO_LONG',

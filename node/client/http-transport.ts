@@ -1,7 +1,9 @@
 // The transport over HTTPS: for the command, for tests, and for whatever runs beside the daemon. Several addresses of one
 // cluster are tried in turn. It does not retry what a server answered.
+import type { SecureContext } from 'node:tls'
 import type { Agent, Dispatcher } from 'undici'
-import { unreachableServers } from './errors.ts'
+import { messageOf } from '../base/errors.ts'
+import { badCredentials, unreachableServers } from './errors.ts'
 import { eventsOf, refusalOf, valueOf } from './http-answers.ts'
 import { httpConnectMs, httpHeadersTimeoutMs, httpOnlyConnectMs } from './limits.ts'
 import type { ApiRequest, ApiWatchEvent, Transport } from './types.ts'
@@ -30,12 +32,18 @@ export function httpTransport(options: HttpTransportOptions): HttpTransport {
   return new OverHttp(options)
 }
 
+/** One for all connections, which would each read the keys anew. Throws SHOAL_BAD_CREDENTIALS. */
+function secureContextOf({ ca, certificate, key }: HttpTransportOptions): SecureContext {
+  try {
+    return process.getBuiltinModule('node:tls').createSecureContext({ ca, cert: certificate, key })
+  } catch (error) {
+    throw badCredentials.make({ reason: messageOf(error) }, error)
+  }
+}
+
 /** Loads undici only now: every command and the daemon load this file, and few of them speak HTTP. */
-async function createAgent(options: HttpTransportOptions): Promise<Agent> {
+async function createAgent(options: HttpTransportOptions, secureContext: SecureContext): Promise<Agent> {
   const { Agent } = await import('undici')
-  const { createSecureContext } = await import('node:tls')
-  // One for all connections: to read the keys takes longer than a handshake.
-  const secureContext = createSecureContext({ ca: options.ca, cert: options.certificate, key: options.key })
   return new Agent({
     connect: { secureContext, servername: options.serverName, timeout: options.servers.length > 1 ? httpConnectMs : httpOnlyConnectMs },
     headersTimeout: httpHeadersTimeoutMs, bodyTimeout: 0, allowH2: false,
@@ -69,7 +77,7 @@ class OverHttp implements HttpTransport {
 
   async #request(request: ApiRequest, signal: AbortSignal | undefined): Promise<Dispatcher.ResponseData> {
     const { servers } = this.#options
-    this.#agent ??= createAgent(this.#options)
+    this.#agent ??= createAgent(this.#options, secureContextOf(this.#options))
     const agent = await this.#agent
     let failure: unknown
     for (let turn = 0; turn < servers.length; turn++) {
