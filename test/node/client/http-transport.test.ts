@@ -86,7 +86,7 @@ describe('client / http transport', () => {
 
   it('says that a certificate or key is damaged, or that they are no pair, and closes', async () => {
     const { ca, admin, user } = await testCertificates()
-    for (const [certificate, key] of [['x', admin.key], [admin.cert, 'x'], [admin.cert, user.key]]) {
+    for (const [certificate, key] of [['x', admin.key], [admin.cert, 'x'], [admin.cert, user.key]] as const) {
       const broken = httpTransport({ servers: ['https://127.0.0.1:1'], ca, certificate, key })
       await assert.rejects(broken.send({ method: 'GET', path: '/api' }), { code: 'SHOAL_BAD_CREDENTIALS' })
       await broken.close()
