@@ -48,6 +48,8 @@ export const barrierTimeoutMs = 3_000
 export const commitTimeoutMs = 34_000
 /** Writes that found the object changed start over this often; then 409. */
 export const maxWriteAttempts = 8
+/** From so many objects of a kind in a namespace on, quotas follow their changes. Fewer are counted anew for each write, which is quicker. */
+export const quotaFollowsFrom = 100
 /** A name made from generateName that exists already is made anew this often; then 409. */
 export const maxNameAttempts = 8
 /** Shortest life of a watch without timeoutSeconds; its real life is up to twice that, so that clients don't return at once. */

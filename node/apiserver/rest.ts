@@ -74,7 +74,7 @@ export function admissionWorld(rest: Rest): AdmissionWorld {
     rbac: rest.rbac,
     isGuest: rest.isGuest,
     find: (group, resource, namespace, name) => findObject(rest, group, resource, namespace, name),
-    all: (group, resource) => allObjects(rest, group, resource),
+    all: (group, resource, namespace) => allObjects(rest, group, resource, namespace),
     ofKind: (apiVersion, kind) => {
       const found = rest.kinds.all.find((one) => one.kind === kind && apiVersionOf(one) === apiVersion)
       return found === undefined ? [] : objectsAs(rest, found, '')

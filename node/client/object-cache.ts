@@ -23,6 +23,9 @@ export function versionOf(object: ApiObject): number {
 /** Answers under which values an object is found. */
 export type IndexFunction<T> = (object: T) => readonly string[]
 
+const namespaceIndex = 'namespace'
+const byNamespace: IndexFunction<ApiObject> = ({ metadata }) => [metadata.namespace ?? '']
+
 export type Change<T> =
   | { readonly kind: 'added'; readonly object: T; readonly previous: undefined }
   | { readonly kind: 'updated'; readonly object: T; readonly previous: T }
@@ -70,6 +73,12 @@ export class ObjectCache<T extends ApiObject> {
       if (object !== undefined) found.push(object)
     }
     return found
+  }
+
+  /** The objects of one namespace. The first call makes an index. */
+  inNamespace(namespace: string | undefined): readonly T[] {
+    this.addIndex(namespaceIndex, byNamespace)
+    return this.byIndex(namespaceIndex, namespace ?? '')
   }
 
   /** The watch shows an object. */

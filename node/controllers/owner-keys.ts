@@ -13,7 +13,7 @@ export type Selecting = ApiObject & { readonly spec?: { readonly selector?: Labe
 
 /** Where owners are found: an informer. */
 interface Owners<Owner> {
-  readonly cache: { list(): readonly Owner[] }
+  readonly cache: { inNamespace(namespace: string | undefined): readonly Owner[] }
 }
 
 /** Keys of the owners of `kind` that a child belongs to or, as an orphan, might. `fits` is what an owner asks for besides labels. */
@@ -23,7 +23,7 @@ export function ownerKeys<Owner extends Selecting, Child extends ApiObject>(
   const { namespace, labels } = child.metadata
   const controller = controllerOf(child.metadata)
   if (controller !== undefined) return controller.kind === kind ? [`${namespace}/${controller.name}`] : []
-  return owners.cache.list().filter((owner) => owner.metadata.namespace === namespace && selects(owner.spec?.selector, labels) && fits(owner, child)).map(keyOf)
+  return owners.cache.inNamespace(namespace).filter((owner) => selects(owner.spec?.selector, labels) && fits(owner, child)).map(keyOf)
 }
 
 /** Adds the owners of each child that changes: those of now, and those of before, who must see that it is theirs no more. */

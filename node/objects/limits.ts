@@ -21,6 +21,12 @@ export const rememberedQuantities = 1_000
 /** Letters of a text that is remembered. */
 export const rememberedQuantityLength = 32
 
+/** Footprints in quotas that objects share in memory; then new ones are begun. */
+export const sharedFootprints = 2_000
+
+/** Letters of a footprint that is shared, as JSON. */
+export const sharedFootprintLength = 2_048
+
 /** Sets of owned fields that objects share in memory; then new ones are begun. */
 export const sharedFieldSets = 1_000
 

@@ -13,7 +13,7 @@ import type { Metrics } from '../base/metrics.ts'
 import type { Entry } from '../../protocol/message/entry.ts'
 import type { AppliedEntry } from '../../protocol/state/machine.ts'
 import type { PastTransaction } from './history.ts'
-import type { AppliedCommand, RangeOptions, RangeResult, StateCheckpoint, StateReader, StateWatch, StoredValue } from './types.ts'
+import type { AppliedCommand, RangeOptions, RangeResult, StateCheckpoint, StateReader, StateWatch, StoredValue, StoreEvent } from './types.ts'
 
 export interface LocalStateDeps {
   readonly clock: Clock
@@ -149,6 +149,11 @@ export class LocalState implements StateReader {
     this.#expectHistory(from)
     const missed = this.#history.changes(prefix, from)
     return this.#hub.open(prefix, missed, missed.at(-1)?.revision ?? from)
+  }
+
+  changes(prefix: string, from: number): readonly StoreEvent[] {
+    this.#expectHistory(from)
+    return this.#history.changes(prefix, from).flatMap(({ events }) => events)
   }
 
   waitForRevision(revision: number, timeoutMs: number, signal?: AbortSignal): Promise<void> {

@@ -38,24 +38,28 @@ export function shownState(store: StateReader, sight: Sight): StateReader {
     rangeAt: (revision, prefix, options = {}) => range(prefix, options, (wanted) => store.rangeAt(revision, prefix, wanted)),
     count: (prefix) => (hides && touches(prefix) ? range(prefix, {}, () => store.range(prefix)).items.length : store.count(prefix)),
     watch: (prefix, from) => (touches(prefix) ? watchShown(store.watch(prefix, from), sight) : store.watch(prefix, from)),
+    changes: (prefix, from) => (touches(prefix) ? eventsShown(store.changes(prefix, from), sight) : store.changes(prefix, from)),
     waitForRevision: (revision, timeoutMs, signal) => store.waitForRevision(revision, timeoutMs, signal),
     waitForIndex: (index, timeoutMs, signal) => store.waitForIndex(index, timeoutMs, signal),
   }
 }
 
-function watchShown(watch: StateWatch, { see, hides }: Sight): StateWatch {
-  const shown = (event: StoreEvent): readonly StoreEvent[] => {
+function eventsShown(events: readonly StoreEvent[], { see, hides }: Sight): readonly StoreEvent[] {
+  return events.flatMap((event): readonly StoreEvent[] => {
     const { revision } = event
     const previous = event.previous === undefined ? undefined : see(event.previous)
     const value = event.kind === 'put' ? see(event.value) : undefined
     if (value === undefined) return previous === undefined ? [] : [{ kind: 'delete', revision, previous }]
     const isHidden = hides && previous !== undefined && Buffer.compare(value.value, previous.value) === 0
     return isHidden ? [] : [{ kind: 'put', revision, value, previous }]
-  }
+  })
+}
+
+function watchShown(watch: StateWatch, sight: Sight): StateWatch {
   return {
     next: async () => {
       const batch = await watch.next()
-      return { ...batch, events: batch.events.flatMap(shown) }
+      return { ...batch, events: eventsShown(batch.events, sight) }
     },
     close: () => watch.close(),
   }

@@ -59,6 +59,8 @@ export interface StateReader {
    * history: a watch on them shows the changes made after the call.
    */
   watch(prefix: string, from: Revision): StateWatch
+  /** The changes of objects after `from` under `prefix` up to now, oldest first; throws `expired` as `watch` does. */
+  changes(prefix: string, from: Revision): readonly StoreEvent[]
   /** Resolves once `revision() >= revision`; rejects with a timeout error after `timeoutMs`. */
   waitForRevision(revision: Revision, timeoutMs: number, signal?: AbortSignal): Promise<void>
   /** Resolves once `appliedIndex() >= index`. */

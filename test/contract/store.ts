@@ -128,6 +128,12 @@ export function describeStore(factory: StoreFactory): void {
     assert.equal(gone?.kind === 'delete' && text(gone.previous.value), '2')
   })
 
+  it('tells the changes since a revision at once', () => {
+    apply(make.put(pod('a'), '1'), make.writes(put(pod('a'), '2'), put(pod('b'), '3')), make.put('/registry/core/secrets/default/s', 'x'), make.del(pod('a')))
+    assert.deepEqual(store.changes(pods, 2).map(({ kind, revision }) => [kind, revision]), [['put', 3], ['delete', 5]])
+    assert.deepEqual(store.changes(pods, 5), [])
+  })
+
   it('tells an idle watch how far it has seen everything', async () => {
     const watch = store.watch(pods, 0)
     const next = watch.next()

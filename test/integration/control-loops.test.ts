@@ -101,6 +101,8 @@ describe('integration / control loops on the real API', function () {
     await eventually('nothing but the authority', async () => await used() === 'configmaps=1,pods=0', 10_000)
     await client.resource(deployments).create({ ...webDeployment('nginx'), metadata: { name: 'web', namespace: 'small' } })
     await eventually('three Pods', async () => await used() === 'configmaps=1,pods=3')
+    await fixture.kubectl.ok(['create', 'configmap', 'more', '--namespace', 'small'])
+    await eventually('a second ConfigMap', async () => await used() === 'configmaps=2,pods=3')
     await fixture.kubectl.ok(['delete', 'namespace', 'small', '--timeout=20s'])
   })
 

@@ -27,7 +27,7 @@ export const limitRanger: AdmissionPlugin = {
 }
 
 function limitsOf(world: AdmissionWorld, namespace: string): readonly JsonObject[] {
-  return [...world.all('', 'limitranges')].filter((range) => stringIn(range, 'metadata', 'namespace') === namespace).flatMap((range) => objectsIn(range, 'spec', 'limits'))
+  return [...world.all('', 'limitranges', namespace)].flatMap((range) => objectsIn(range, 'spec', 'limits'))
 }
 
 /** Fills in what containers do not say, and notes what was filled in. */

@@ -38,8 +38,8 @@ export interface AdmissionWorld {
   isGuest(node: string): boolean
   /** An object as this peer has it, by group, resource, namespace and name. */
   find(group: string, resource: string, namespace: string, name: string): JsonObject | undefined
-  /** All objects of a kind, as this peer has them. */
-  all(group: string, resource: string): Iterable<JsonObject>
+  /** All objects of a kind, or those in one namespace, as this peer has them. */
+  all(group: string, resource: string, namespace?: string): Iterable<JsonObject>
   /** The same by the name of the kind, of a version that is served. */
   ofKind(apiVersion: string, kind: string): Iterable<JsonObject>
   /** The other versions in which the same objects are served. */

@@ -14,7 +14,7 @@ import { allocationChanges, commitGuarded, completed, fenceGuards, versionGuard 
 import { allocate, placeInNamespace } from './creating.ts'
 import { claimFields } from './field-managers.ts'
 import { maxWriteAttempts } from '../limits.ts'
-import { quotaChanges } from './quota.ts'
+import { commitWithinQuotas } from './quota.ts'
 import { putConverted } from './conversions.ts'
 import { admissionWorld, metadataText, strategyContext, withMetadata } from '../rest.ts'
 import type { Rest } from '../rest.ts'
@@ -103,9 +103,9 @@ async function attemptChange(rest: Rest, call: Call, change: Change, stored: Sto
   const isGone = isFinished(definition, object)
   const changes = allocationChanges(definition, stored.key, old, isGone ? undefined : object, () => 'again')
   const put = await putConverted(rest, stored.key, definition, object)
-  const quotas = isGone || subresource !== '' ? { guards: [], writes: [] } : quotaChanges(rest, definition, namespace, object, old)
-  const guards = [...fenceGuards(call.fence), versionGuard(stored, 'again'), ...changes.guards, ...quotas.guards]
-  const revision = await commitGuarded(rest.storage, guards, [isGone ? { kind: 'delete', key: stored.key } : put, ...changes.writes, ...quotas.writes], call)
+  const guards = [...fenceGuards(call.fence), versionGuard(stored, 'again'), ...changes.guards]
+  const writes = [isGone ? { kind: 'delete' as const, key: stored.key } : put, ...changes.writes]
+  const revision = await (isGone || subresource !== '' ? commitGuarded(rest.storage, guards, writes, call) : commitWithinQuotas(rest, { definition, namespace, object, old }, guards, writes, call))
   if (revision === 'again') return 'again'
   return { kind: 'object', code: 200, definition, bytes: put.value, revision, warnings, previous: stored.value }
 }

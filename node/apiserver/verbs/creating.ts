@@ -8,12 +8,12 @@ import type { ResourceDefinition } from '../../resources/types.ts'
 import { admit } from '../admission/registry.ts'
 import { readObject } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
-import { allocationChanges, allocationKey, commitGuarded, completed, fenceGuards } from './committing.ts'
+import { allocationChanges, allocationKey, completed, fenceGuards } from './committing.ts'
 import type { Guard } from './committing.ts'
 import { putConverted } from './conversions.ts'
 import { maxNameAttempts, maxWriteAttempts } from '../limits.ts'
 import { claimFields } from './field-managers.ts'
-import { quotaChangesOfNew, underQuotas } from './quota.ts'
+import { checkQuotas, commitWithinQuotas, underQuotas } from './quota.ts'
 import { admissionWorld, metadataText, strategyContext, withMetadata } from '../rest.ts'
 import type { Rest } from '../rest.ts'
 import { alreadyExists, badRequest, forbidden, generateNameConflict, internal, invalid, modified, notFound } from '../status.ts'
@@ -76,8 +76,9 @@ async function attemptCreate(
   const key = rest.storage.key(definition, namespace, name)
   for (let attempt = 0; attempt < maxWriteAttempts; attempt++) {
     const object = allocate(rest, definition, prepared, undefined)
-    const quotas = await quotaChangesOfNew(rest, definition, namespace, object)
+    const claim = { definition, namespace, object, old: undefined }
     if (options.dryRun) {
+      await checkQuotas(rest, claim)
       // No transaction will tell, and this copy may be old.
       await rest.storage.fresh()
       if (rest.storage.store.get(key) !== undefined) return 'exists'
@@ -87,9 +88,9 @@ async function attemptCreate(
     const put = await putConverted(rest, key, definition, object)
     let exists = false
     const absent: Guard = { condition: { kind: 'absent', key }, refused: () => { exists = true; return modified(definition, name) } }
-    const guards = [...fenceGuards(call.fence), ...namespaceGuards(rest, definition, namespace, name), absent, ...taken.guards, ...quotas.guards]
+    const guards = [...fenceGuards(call.fence), ...namespaceGuards(rest, definition, namespace, name), absent, ...taken.guards]
     try {
-      const revision = await commitGuarded(rest.storage, guards, [put, ...taken.writes, ...quotas.writes], call)
+      const revision = await commitWithinQuotas(rest, claim, guards, [put, ...taken.writes], call)
       if (revision !== 'again') return { kind: 'object', code: 201, definition, bytes: put.value, revision, warnings: allWarnings }
     } catch (error) {
       if (exists) return 'exists'

@@ -26,9 +26,6 @@ export function disruptionController(deps: ControllerDeps): Controller {
   const replicationControllers = deps.informers.of(replicationControllerType)
   const statefulSets = deps.informers.of(statefulSetType)
   const events = deps.events('controllermanager')
-  const namespaceIndex = 'namespace'
-  pods.addIndex(namespaceIndex, (pod) => [pod.metadata.namespace ?? ''])
-  budgets.addIndex(namespaceIndex, (budget) => [budget.metadata.namespace ?? ''])
 
   const scaleOf = (pod: Pod): { readonly owner: string; readonly replicas: number } | undefined => {
     const owner = controllerOf(pod.metadata)
@@ -49,7 +46,7 @@ export function disruptionController(deps: ControllerDeps): Controller {
   const reconcile = async (key: string): Promise<WorkResult> => {
     const budget = budgets.cache.get(key)
     if (budget === undefined) return settled
-    const selected = pods.cache.byIndex(namespaceIndex, budget.metadata.namespace ?? '').filter((pod) => selects(budget.spec?.selector, pod.metadata.labels))
+    const selected = pods.cache.inNamespace(budget.metadata.namespace).filter((pod) => selects(budget.spec?.selector, pod.metadata.labels))
     const plan = planDisruption({ budget, pods: selected, scaleOf, nowMs: deps.clock.wallMs() })
     const about = referenceTo(budgetType, budget)
     if (selected.length === 0) events.event(about, 'Normal', 'NoPods', 'No matching pods found')
@@ -72,8 +69,8 @@ export function disruptionController(deps: ControllerDeps): Controller {
   }
 
   const watch = (sink: KeySink): (() => void) => {
-    const addBudgets = (namespace: string | undefined): void => budgets.cache.byIndex(namespaceIndex, namespace ?? '').forEach((budget) => sink.add(keyOf(budget)))
-    const consider = (pod: Pod): void => budgets.cache.byIndex(namespaceIndex, pod.metadata.namespace ?? '')
+    const addBudgets = (namespace: string | undefined): void => budgets.cache.inNamespace(namespace).forEach((budget) => sink.add(keyOf(budget)))
+    const consider = (pod: Pod): void => budgets.cache.inNamespace(pod.metadata.namespace)
       .filter((budget) => selects(budget.spec?.selector, pod.metadata.labels)).forEach((budget) => sink.add(keyOf(budget)))
     return together(
       budgets.onChange(({ object }) => sink.add(keyOf(object))),

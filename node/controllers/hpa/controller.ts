@@ -124,7 +124,7 @@ class HpaController implements Controller {
     const { namespace = '' } = hpa.metadata
     const parsed = parseLabelSelector(selector)
     if (!parsed.ok) return { pods: [], problem: { reason: 'InvalidSelector', message: `couldn't convert selector into a corresponding internal selector object: ${parsed.message}` } }
-    const pods = this.#pods.cache.list().filter((pod) => pod.metadata.namespace === namespace && matchesLabels(parsed.value, pod.metadata.labels))
+    const pods = this.#pods.cache.inNamespace(namespace).filter((pod) => matchesLabels(parsed.value, pod.metadata.labels))
     const others = [...this.#memory].filter(([other, memory]) => {
       const theirs = parseLabelSelector(memory.selector)
       return other !== key && other.startsWith(`${namespace}/`) && memory.selector !== '' && theirs.ok && pods.some((pod) => matchesLabels(theirs.value, pod.metadata.labels))

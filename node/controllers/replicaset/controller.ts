@@ -67,7 +67,7 @@ export class ReplicaSetController<T extends ApiObject> implements Controller {
 
   #ownersOf(pod: Pod): readonly string[] {
     const { type, asSet } = this.#kind
-    return ownerKeys(type.kind, { cache: { list: () => this.#sets.cache.list().map(asSet) } }, pod)
+    return ownerKeys(type.kind, { cache: { inNamespace: (namespace) => this.#sets.cache.inNamespace(namespace).map(asSet) } }, pod)
   }
 
   async reconcile(key: string, signal: AbortSignal): Promise<WorkResult> {

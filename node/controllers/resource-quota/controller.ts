@@ -1,62 +1,82 @@
 // Keeps the status of quotas: what their namespaces use. Nothing depends on it but people; the API counts for itself with each write.
 import type { WorkResult } from '../../base/work-queue.ts'
 import { isNotFound } from '../../client/errors.ts'
+import type { Informer } from '../../client/informer.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { pods, resourceQuotas } from '../../client/resource-types.ts'
-import { together } from '../../client/informer.ts'
-import { listIn, objectIn } from '../../objects/access.ts'
+import { resourceQuotas } from '../../client/resource-types.ts'
+import type { ApiObject } from '../../client/types.ts'
+import { objectIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
+import { sameJson } from '../../objects/pods/fnv.ts'
+import { Footprints } from '../../objects/quota.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { patchStatus } from '../writing.ts'
-import { type CountedKind, isSameUse, kindOf, planUsage } from './plan.ts'
+import { isSameUse, kindsOf, planUsage } from './plan.ts'
 
-/** Pods are counted soon after one comes or goes, everything else this often. */
-const countEveryMs = 5_000
-const afterPodsMs = 200
+/** Objects that change within this time are counted together. */
+const afterChangeMs = 200
+/** How often a quota is counted while one of its kinds is not served, or its objects are not known yet. */
+const missingEveryMs = 5_000
+/** How often it is counted otherwise, though nothing has changed: a kind may be served in another version by then. */
+const countEveryMs = 120_000
 /** Kinds younger than this are found at the next count. */
 const catalogFreshForMs = 30_000
 
 /** The controller of quotas. Keys are theirs. */
 export function resourceQuotaController({ client, informers, catalog }: ControllerDeps): Controller {
   const quotas = informers.of(resourceQuotas)
-  const podInformer = informers.of(pods)
+  const footprints = new Footprints<ApiObject>()
+  /** The informers of kinds that a quota has named, and how to stop listening to each. */
+  const followed = new Map<Informer<ApiObject>, () => void>()
+  let sink: KeySink | undefined
 
-  const listed = async ({ group, resource }: CountedKind, namespace: string | undefined): Promise<readonly JsonObject[]> => {
-    const type = (await catalog.refresh(catalogFreshForMs)).find((one) => one.group === group && one.resource === resource && one.namespaced)
-    // A kind that nobody serves has no objects.
-    if (type === undefined) return []
-    const answer = await client.transport.send({ method: 'GET', path: client.resource(type).path(namespace), query: { resourceVersion: '0' } })
-    return listIn(asJson(answer), 'items').filter(isObject)
+  const follow = (informer: Informer<ApiObject>): void => {
+    if (sink === undefined || followed.has(informer)) return
+    followed.set(informer, informer.onChange(({ object }) => {
+      for (const quota of quotas.cache.inNamespace(object.metadata.namespace)) sink?.addAfter(keyOf(quota), afterChangeMs)
+    }))
   }
 
   const reconcile = async (key: string): Promise<WorkResult> => {
+    const served = await catalog.refresh(catalogFreshForMs)
     const quota = quotas.cache.get(key)
-    const plain = asJson(quota)
-    if (quota === undefined || !isObject(plain)) return settled
-    const kinds = new Map(Object.keys(quota.spec?.hard ?? {}).map(kindOf).map((kind) => [`${kind.group}/${kind.resource}`, kind]))
-    const objects = new Map<string, readonly JsonObject[]>()
-    for (const [name, kind] of kinds) objects.set(name, await listed(kind, quota.metadata.namespace))
-    const status = planUsage(plain, ({ group, resource }) => objects.get(`${group}/${resource}`) ?? [])
+    if (quota === undefined) return settled
+    const plain = asObject(quota)
+    const kinds = kindsOf(plain)
+    // A kind that nobody serves has no objects.
+    const counted = kinds.flatMap(({ group, resource }) => served.find((one) => one.group === group && one.resource === resource && one.namespaced) ?? []).map((type) => informers.of(type))
+    counted.forEach(follow)
+    if (!counted.every((informer) => informer.hasSynced())) return { againAfterMs: missingEveryMs }
+    const status = planUsage(plain, counted.flatMap(({ type, cache }) => [...footprints.count(type.group, type.resource, cache.inNamespace(quota.metadata.namespace), asObject)]))
     try {
       if (!isSameUse(objectIn(plain, 'status'), status)) await patchStatus(client, quotas, quota, withoutOld(objectIn(plain, 'status'), status))
     } catch (error) {
       if (!isNotFound(error)) throw error
     }
-    return { againAfterMs: countEveryMs }
+    return { againAfterMs: counted.length < kinds.length ? missingEveryMs : countEveryMs }
   }
 
-  const watch = (sink: KeySink): (() => void) => together(
-    quotas.onChange(({ object }) => sink.add(keyOf(object))),
-    podInformer.onChange(({ object }) => {
-      for (const quota of quotas.cache.list()) if (quota.metadata.namespace === object.metadata.namespace) sink.addAfter(keyOf(quota), afterPodsMs)
-    }),
-  )
+  const watch = (given: KeySink): (() => void) => {
+    sink = given
+    // Its own status is no reason to count again at once.
+    const end = quotas.onChange(({ object, previous }) => given.addAfter(keyOf(object), sameJson(object.spec, previous?.spec) ? afterChangeMs : 0))
+    return () => {
+      sink = undefined
+      for (const stop of [end, ...followed.values()]) stop()
+      followed.clear()
+    }
+  }
   return { name: 'resource-quota', watch, reconcile }
 }
 
 /** What came as JSON, or would go as it. */
 const asJson = (value: unknown): Json => (typeof value === 'object' ? value as Json : null)
+
+function asObject(object: ApiObject): JsonObject {
+  const plain = asJson(object)
+  return isObject(plain) ? plain : {}
+}
 
 /** Limits that the quota no longer has go from the status. */
 function withoutOld(before: JsonObject, status: { readonly hard: JsonObject; readonly used: JsonObject }): object {

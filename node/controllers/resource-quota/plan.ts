@@ -3,7 +3,7 @@
 import { objectIn, stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { formatQuantity } from '../../objects/quantity.ts'
-import { isCounted, sumOf, usageOf } from '../../objects/quota.ts'
+import { type Footprint, usedOf } from '../../objects/quota.ts'
 
 /** A kind as quotas name it. */
 export interface CountedKind {
@@ -26,13 +26,16 @@ export function kindOf(name: string): CountedKind {
   return { group: '', resource: coreKinds.find(([prefix]) => name === prefix || name.startsWith(`${prefix}.`))?.[1] ?? 'pods' }
 }
 
-/** The status, from the objects of each kind in the quota's namespace. */
-export function planUsage(quota: JsonObject, objectsOf: (kind: CountedKind) => readonly JsonObject[]): { readonly hard: JsonObject; readonly used: JsonObject } {
+/** The kinds whose objects use up a quota, each once. */
+export const kindsOf = (quota: JsonObject): readonly CountedKind[] =>
+  [...new Map(Object.keys(objectIn(quota, 'spec', 'hard')).map(kindOf).map((kind) => [`${kind.group}/${kind.resource}`, kind])).values()]
+
+/** The status, from the footprints of the objects of these kinds in the quota's namespace. */
+export function planUsage(quota: JsonObject, counts: Iterable<readonly [Footprint, number]>): { readonly hard: JsonObject; readonly used: JsonObject } {
   const hard = objectIn(quota, 'spec', 'hard')
+  const all = usedOf(quota, counts)
   const used = Object.keys(hard).sort().map((name) => {
-    const kind = kindOf(name)
-    const isPod = kind.group === '' && kind.resource === 'pods'
-    const amount = sumOf(objectsOf(kind).filter((object) => !isPod || isCounted(quota, object)).map((object) => usageOf(kind.group, kind.resource, object))).get(name)
+    const amount = all.get(name)
     return [name, amount === undefined ? '0' : formatQuantity(amount)] as const
   })
   return { hard, used: Object.fromEntries(used) }

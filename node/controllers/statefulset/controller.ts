@@ -62,7 +62,7 @@ class StatefulSetController implements Controller {
   #claimants(claim: PersistentVolumeClaim): readonly string[] {
     const { name = '', namespace } = claim.metadata
     const ordinal = Number(/-(\d+)$/.exec(name)?.[1] ?? Number.NaN)
-    return this.#sets.cache.list().filter((set) => set.metadata.namespace === namespace && claimNames(set, ordinal).includes(name)).map(keyOf)
+    return this.#sets.cache.inNamespace(namespace).filter((set) => claimNames(set, ordinal).includes(name)).map(keyOf)
   }
 
   #ownersOf(pod: Pod): readonly string[] {

@@ -47,6 +47,28 @@ describe('apiserver / quota', () => {
     for (const outcome of outcomes) if (outcome.status === 'rejected') match(String(outcome.reason), /exceeded quota/)
   })
 
+  it('does not give up if other peers are quicker again and again, and counts what they made', async () => {
+    await limit({ pods: '21' })
+    const { agreed } = fixture
+    const commit = agreed.commit.bind(agreed)
+    let others = 0
+    const overtakenUpTo = (most: number): void => {
+      agreed.commit = async (transaction) => {
+        const writes = transaction.writes.map((write) => (write.key.startsWith('/registry/core/pods/') ? { ...write, key: `${write.key}-${others}` } : write))
+        if (others < most) await commit({ conditions: [], writes }).then(() => others++)
+        return commit(transaction)
+      }
+    }
+    try {
+      overtakenUpTo(19)
+      await create('patient')
+      overtakenUpTo(20)
+      await rejects(create('late'), /exceeded quota: q, requested: pods=1, used: pods=21, limited: pods=21/)
+    } finally {
+      agreed.commit = commit
+    }
+  })
+
   it('counts what an update asks for in addition', async () => {
     await limit({ 'services.nodeports': '1' })
     const services = '/api/v1/namespaces/default/services'

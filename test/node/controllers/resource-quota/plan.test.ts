@@ -1,7 +1,8 @@
 // What quotas say of themselves, by the names that they may have.
 import { deepEqual, equal } from 'node:assert/strict'
-import { isSameUse, kindOf, planUsage } from '../../../../node/controllers/resource-quota/plan.ts'
+import { isSameUse, kindOf, kindsOf, planUsage } from '../../../../node/controllers/resource-quota/plan.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
+import { Footprints } from '../../../../node/objects/quota.ts'
 
 const pod = (cpu: string, phase = 'Running', more: JsonObject = {}): JsonObject =>
   ({ metadata: {}, spec: { containers: [{ name: 'c', resources: { requests: { cpu }, limits: { cpu: '1', memory: '64Mi' } } }], ...more }, status: { phase } })
@@ -13,8 +14,10 @@ const objects: { readonly [kind: string]: readonly JsonObject[] } = {
   persistentvolumeclaims: [{ spec: { storageClassName: 'fast', resources: { requests: { storage: '2Gi' } } } }, { spec: { resources: { requests: { storage: '1Gi' } } } }, regretted],
   deployments: [{}, {}],
 }
-const used = (hard: readonly string[], spec: JsonObject = {}): JsonObject =>
-  planUsage({ spec: { hard: Object.fromEntries(hard.map((name) => [name, '9'])), ...spec } }, ({ resource }) => objects[resource] ?? []).used
+const used = (hard: readonly string[], spec: JsonObject = {}): JsonObject => {
+  const quota = { spec: { hard: Object.fromEntries(hard.map((name) => [name, '9'])), ...spec } }
+  return planUsage(quota, kindsOf(quota).flatMap(({ group, resource }) => [...new Footprints<JsonObject>().count(group, resource, objects[resource] ?? [], (object) => object)])).used
+}
 
 describe('controllers / resource quota / plan', () => {
   it('counts what Pods ask for, but not of those that have ended', () => {
