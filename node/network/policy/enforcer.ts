@@ -18,7 +18,7 @@ import { commandTimeoutMs, retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
 import { objection, transact } from '../nft.ts'
 import { bridgeMac } from '../overlay/bridge.ts'
 import { showBridged } from '../overlay/bridged.ts'
-import { type Isolation, isolations, isSelected, withoutAllowances } from './model.ts'
+import { concernsPolicies, type Isolation, isolations, isSelected, withoutAllowances } from './model.ts'
 import { Refusals, sift } from './refusals.ts'
 import { policyRules, policyTable } from './rules.ts'
 
@@ -115,10 +115,11 @@ export class PolicyEnforcer {
   async #followPods(): Promise<void> {
     if (this.#pods === undefined) {
       this.#pods = this.#deps.informers.of(pods)
-      this.#endings.push(this.#pods.onChange(({ kind, object }) => {
+      this.#endings.push(this.#pods.onChange(({ kind, object, previous }) => {
         const { uid = '' } = object.metadata
+        const concerns = this.#early.has(uid) || concernsPolicies(previous, kind === 'deleted' ? undefined : object, this.#early)
         if (kind === 'deleted' || this.#early.get(uid)?.includes(object.status?.podIP ?? '') === true) this.#early.delete(uid)
-        if (this.#begun && this.#policies.cache.size > 0) this.#loading.changed()
+        if (concerns && this.#begun && this.#policies.cache.size > 0) this.#loading.changed()
       }))
     }
     if (this.#pods.hasSynced()) return

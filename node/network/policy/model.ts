@@ -4,6 +4,7 @@
 import { plainAddress, plainNetwork } from '../../objects/address-ranges.ts'
 import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../objects/generated/networking-v1.ts'
+import { sameJson } from '../../objects/pods/fnv.ts'
 import { selects } from '../../objects/pods/label-match.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 
@@ -59,43 +60,96 @@ export const withoutAllowances = (policy: NetworkPolicy): NetworkPolicy => (poli
 /** The isolated Pods of this node. */
 export function isolations(input: PolicyInput): readonly Isolation[] {
   const { policies, pods, self, early } = input
-  if (policies.length === 0) return []
-  const placed = pods.filter((pod) => pod.spec?.hostNetwork !== true && !isPodTerminal(pod)).map((pod): Placed => ({ pod, addresses: addressesOf(pod, early) })).filter(({ addresses }) => addresses.length > 0)
-  const own = placed.filter(({ pod }) => pod.spec?.nodeName === self)
-  return own.flatMap((one) => {
-    const selecting = policies.filter((policy) => isSelected(policy, one.pod))
+  const byNamespace = Map.groupBy(policies, ({ metadata }) => metadata.namespace)
+  const choices = new Choices(input)
+  return placedOf(pods.filter((pod) => pod.spec?.nodeName === self), early).flatMap((one) => {
+    const selecting = (byNamespace.get(one.pod.metadata.namespace) ?? []).filter((policy) => isSelected(policy, one.pod))
     return (['in', 'out'] as const).flatMap((direction) => {
       const holding = selecting.filter((policy) => policy.spec?.policyTypes?.includes(direction === 'in' ? 'Ingress' : 'Egress') === true)
-      return holding.length === 0 ? [] : [{ direction, addresses: one.addresses, allowed: holding.flatMap((policy) => allowances(policy, direction, one, placed, input)) }]
+      return holding.length === 0 ? [] : [{ direction, addresses: one.addresses, allowed: holding.flatMap((policy) => allowances(policy, direction, one, choices)) }]
     })
   })
 }
 
-function addressesOf(pod: Pod, early: PolicyInput['early']): readonly string[] {
-  const { podIP = '', podIPs = [{ ip: podIP }] } = pod.status ?? {}
-  return early.get(pod.metadata.uid ?? '') ?? podIPs.flatMap(({ ip }) => plainAddress(ip) ?? [])
+/** Whether a change of a Pod may change what any policy means. Most do not: a Pod that waits for a node, or becomes Ready. */
+export function concernsPolicies(before: Pod | undefined, after: Pod | undefined, early: PolicyInput['early']): boolean {
+  const seen = (pod: Pod | undefined): unknown =>
+    placedOf(pod === undefined ? [] : [pod], early).map(({ pod: { metadata, spec }, addresses }) => [metadata.uid, metadata.labels, spec?.nodeName, addresses])
+  return !sameJson(seen(before), seen(after))
 }
 
-function allowances(policy: NetworkPolicy, direction: Direction, one: Placed, placed: readonly Placed[], input: PolicyInput): readonly Allowance[] {
+/** Those Pods that have an address in the Pod network. */
+function placedOf(pods: readonly Pod[], early: PolicyInput['early']): readonly Placed[] {
+  return pods.filter((pod) => pod.spec?.hostNetwork !== true && !isPodTerminal(pod))
+    .map((pod): Placed => ({ pod, addresses: early.get(pod.metadata.uid ?? '') ?? addressesOf(pod) })).filter(({ addresses }) => addresses.length > 0)
+}
+
+const knownAddresses = new WeakMap<Pod, readonly string[]>()
+
+function addressesOf(pod: Pod): readonly string[] {
+  const known = knownAddresses.get(pod)
+  if (known !== undefined) return known
+  const { podIP = '', podIPs = [{ ip: podIP }] } = pod.status ?? {}
+  const addresses = podIPs.flatMap(({ ip }) => plainAddress(ip) ?? [])
+  knownAddresses.set(pod, addresses)
+  return addresses
+}
+
+function allowances(policy: NetworkPolicy, direction: Direction, one: Placed, choices: Choices): readonly Allowance[] {
   const rules = direction === 'in'
     ? (policy.spec?.ingress ?? []).map(({ from, ports }) => ({ peers: from ?? [], ports: ports ?? [] }))
     : (policy.spec?.egress ?? []).map(({ to, ports }) => ({ peers: to ?? [], ports: ports ?? [] }))
   return rules.flatMap(({ peers, ports }) => {
-    const chosen = peers.filter((peer) => peer.ipBlock === undefined).map((peer) => placed.filter(({ pod }) => isPeer(peer, pod, policy.metadata.namespace ?? '', input)))
+    const others = choices.of(peers.filter((peer) => peer.ipBlock === undefined), policy.metadata.namespace ?? '')
     const networks = peers.flatMap(({ ipBlock }) => (ipBlock === undefined ? [] : networkPeers(ipBlock)))
     const everybody: readonly Peers[] = peers.length === 0 ? [{ kind: 'all' }] : networks
-    const others = [...new Set(chosen.flat())]
     // Whose port a name means: that of the Pod that is connected to.
-    return direction === 'in'
-      ? withPorts([...everybody, ...addressPeers(others)], rangesOf(ports, [one.pod]))
-      : [...withPorts(everybody, rangesOf(ports, [])), ...byPorts(ports, others)]
+    if (direction === 'in') return withPorts([...everybody, ...others.peers], rangesOf(ports, [one.pod]))
+    const toAll = rangesOf(ports, [])
+    return [...withPorts(everybody, toAll), ...(ports.some(({ port }) => typeof port === 'string') ? others.byPorts(ports) : withPorts(others.peers, toAll))]
   })
 }
 
-function isPeer({ podSelector, namespaceSelector }: NetworkPolicyPeer, pod: Pod, own: string, input: PolicyInput): boolean {
-  const { namespace = '', labels } = pod.metadata
-  const isNear = namespaceSelector === undefined ? namespace === own : selects(namespaceSelector, input.namespace(namespace)?.metadata.labels)
-  return isNear && (podSelector === undefined || selects(podSelector, labels))
+/** The Pods that the selectors of a rule choose. */
+interface Choice {
+  readonly peers: readonly Peers[]
+  readonly byPorts: (ports: readonly NetworkPolicyPort[]) => readonly Allowance[]
+}
+
+/** The value under the key; it is made if there is none. */
+function kept<T>(known: Map<string, T>, key: string, make: () => T): T {
+  const value = known.get(key) ?? make()
+  known.set(key, value)
+  return value
+}
+
+/** Whom selectors choose. A hundred Pods of a node often have the same rule, such as "from all namespaces": it is looked at once. */
+class Choices {
+  readonly #input: PolicyInput
+  readonly #known = new Map<string, Choice>()
+  readonly #placed = new Map<string, readonly Placed[]>()
+  #byNamespace: ReadonlyMap<string, readonly Pod[]> | undefined
+
+  constructor(input: PolicyInput) {
+    this.#input = input
+  }
+
+  /** `own` is the namespace of the policy. */
+  of(peers: readonly NetworkPolicyPeer[], own: string): Choice {
+    return kept(this.#known, JSON.stringify(peers.map(({ namespaceSelector = own, podSelector }) => [namespaceSelector, podSelector])), () => {
+      const pods = [...new Set(peers.flatMap((peer) => this.#chosenBy(peer, own)))]
+      const groups = new Map<string, readonly Allowance[]>()
+      return { peers: addressPeers(pods), byPorts: (ports) => kept(groups, JSON.stringify(ports), () => byPorts(ports, pods)) }
+    })
+  }
+
+  #chosenBy({ podSelector, namespaceSelector }: NetworkPolicyPeer, own: string): readonly Placed[] {
+    const { pods, namespace, early } = this.#input
+    const byNamespace = (this.#byNamespace ??= Map.groupBy(pods, ({ metadata }) => metadata.namespace ?? ''))
+    const names = namespaceSelector === undefined ? [own] : [...byNamespace.keys()].filter((name) => selects(namespaceSelector, namespace(name)?.metadata.labels))
+    const near = names.flatMap((name) => kept(this.#placed, name, () => placedOf(byNamespace.get(name) ?? [], early)))
+    return podSelector === undefined ? near : near.filter(({ pod }) => selects(podSelector, pod.metadata.labels))
+  }
 }
 
 function networkPeers({ cidr: text, except = [] }: IPBlock): readonly Peers[] {

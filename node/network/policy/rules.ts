@@ -3,7 +3,7 @@
 // both ways, where one of them is isolated. Answers pass by their connection. What the machine itself sends is never looked at.
 // Source: nft(8); Kubernetes documentation, "Network Policies": traffic of a Pod's own node is always allowed.
 import { familyOf, type Family } from '../../objects/services/ip-families.ts'
-import type { Allowance, Isolation, PortRange } from './model.ts'
+import type { Isolation, Peers, PortRange } from './model.ts'
 
 export const policyTable = 'shoal_policy'
 
@@ -41,7 +41,7 @@ function nameOf(sets: Map<string, string>, kind: keyof typeof traits, elements: 
   return name
 }
 
-function peerMatches({ peers }: Allowance, family: Family, side: 'saddr' | 'daddr', sets: Map<string, string>): readonly string[] {
+function peerMatches(peers: Peers, family: Family, side: 'saddr' | 'daddr', sets: Map<string, string>): readonly string[] {
   const { ip } = words[family]
   switch (peers.kind) {
     case 'all': return ['']
@@ -71,6 +71,13 @@ export function policyRules(isolated: readonly Isolation[], contexts: readonly P
 function routedTable(isolated: readonly Isolation[], family: Family): string {
   const { ip, type } = words[family]
   const sets = new Map<string, string>()
+  // Many Pods share one list of thousands of addresses.
+  const written = { saddr: new Map<Peers, readonly string[]>(), daddr: new Map<Peers, readonly string[]>() }
+  const matchesOf = (peers: Peers, side: 'saddr' | 'daddr'): readonly string[] => {
+    const matches = written[side].get(peers) ?? peerMatches(peers, family, side, sets)
+    written[side].set(peers, matches)
+    return matches
+  }
   /** The chains that a packet from or to an address has to pass. */
   const passes = { in: new Map<string, readonly string[]>(), out: new Map<string, readonly string[]>() }
   const chains = isolated.flatMap(({ direction, addresses, allowed }, at) => {
@@ -79,7 +86,7 @@ function routedTable(isolated: readonly Isolation[], family: Family): string {
     const side = direction === 'in' ? 'saddr' : 'daddr'
     const name = `${direction}${at}`
     for (const address of own) passes[direction].set(address, [...passes[direction].get(address) ?? [], name])
-    const matches = allowed.flatMap((one) => peerMatches(one, family, side, sets).flatMap((peer) => portMatches(one.ports).map((port) => `${peer}${port}`.trim())))
+    const matches = allowed.flatMap((one) => matchesOf(one.peers, side).flatMap((peer) => portMatches(one.ports).map((port) => `${peer}${port}`.trim())))
     // Nothing keeps a Pod from itself.
     const rules = [`${ip} ${side} ${list(own)}`, ...new Set(matches)].map((match) => `    ${match === '' ? '' : `${match} `}return`)
     return [`  chain ${name} {\n${rules.join('\n')}\n    drop\n  }`]

@@ -1,7 +1,7 @@
 // Which Pods of a peer network policies isolate, and whom they let through: the recipes that people begin with, and what policies have in
 // common with nobody else, such as ports by name.
-import { deepEqual } from 'node:assert/strict'
-import { type Allowance, isolations, type Isolation } from '../../../../node/network/policy/model.ts'
+import { deepEqual, equal } from 'node:assert/strict'
+import { type Allowance, concernsPolicies, isolations, type Isolation } from '../../../../node/network/policy/model.ts'
 import type { Namespace, Pod } from '../../../../node/objects/generated/core-v1.ts'
 import type { NetworkPolicySpec } from '../../../../node/objects/generated/networking-v1.ts'
 
@@ -46,6 +46,27 @@ describe('network / policy / model', () => {
     deepEqual(allowed({ podSelector: db, policyTypes: ['Egress'], egress: [{ to: [{ podSelector: { matchLabels: { app: 'web' } } }], ports: [{ port: 'http' }] }] }),
       [{ peers: from('10.0.1.2'), ports: tcp(80) }, { peers: from('10.0.2.2'), ports: tcp(8080) }])
     deepEqual(allowed({ podSelector: db, policyTypes: ['Ingress'], ingress: [{ ports: [{ port: 'nobody' }] }] }), [])
+  })
+
+  it('the same rule in two namespaces chooses the Pods of each; one that names namespaces is looked at once', () => {
+    const all = [pod('a', '10.0.1.2'), pod('b', '10.0.1.3'), pod('c', '10.0.1.4', { namespace: 'other' })]
+    const spec: NetworkPolicySpec = { podSelector: {}, policyTypes: ['Ingress'], ingress: [{ from: [{ podSelector: {} }] }, { from: [{ namespaceSelector: {} }] }] }
+    const policies = ['shop', 'other'].map((name) => ({ metadata: { name: 'p', namespace: name }, spec: structuredClone(spec) }))
+    let asked = 0
+    const isolated = isolations({ policies, pods: all, namespace: (name) => (asked++, namespace(name)), self: 'n1', early: new Map() })
+    deepEqual(isolated.map((one) => one.allowed[0]?.peers), [from('10.0.1.2', '10.0.1.3'), from('10.0.1.2', '10.0.1.3'), from('10.0.1.4')])
+    for (const one of isolated) deepEqual(one.allowed[1]?.peers, from('10.0.1.2', '10.0.1.3', '10.0.1.4'))
+    equal(asked, 2)
+  })
+
+  it('a change of a Pod matters if it has an address, and that or its labels change or it ends', () => {
+    const [waiting, running] = [pod('web', ''), pod('web', '10.0.1.2')]
+    const matters = (before: Pod | undefined, after: Pod | undefined): boolean => concernsPolicies(before, after, new Map())
+    const withStatus = (status: Pod['status']): Pod => ({ ...running, status: { ...running.status, ...status } })
+    deepEqual([matters(undefined, waiting), matters(waiting, pod('web', '', { app: 'db' })), matters(running, withStatus({ conditions: [{ type: 'Ready', status: 'True' }] }))], [false, false, false])
+    for (const after of [waiting, undefined, pod('web', '10.0.1.3'), pod('web', '10.0.1.2', { app: 'db' }), withStatus({ phase: 'Failed' }), pod('other', '10.0.1.2', { app: 'web' })]) {
+      deepEqual([matters(running, after), matters(after, running)], [true, true])
+    }
   })
 
   it('a new Pod is isolated before its status has its address, one that has ended is not', () => {
