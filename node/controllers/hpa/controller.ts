@@ -125,10 +125,11 @@ class HpaController implements Controller {
     const parsed = parseLabelSelector(selector)
     if (!parsed.ok) return { pods: [], problem: { reason: 'InvalidSelector', message: `couldn't convert selector into a corresponding internal selector object: ${parsed.message}` } }
     const pods = this.#pods.cache.inNamespace(namespace).filter((pod) => matchesLabels(parsed.value, pod.metadata.labels))
-    const others = [...this.#memory].filter(([other, memory]) => {
-      const theirs = parseLabelSelector(memory.selector)
-      return other !== key && other.startsWith(`${namespace}/`) && memory.selector !== '' && theirs.ok && pods.some((pod) => matchesLabels(theirs.value, pod.metadata.labels))
-    }).map(([other]) => other)
+    const others = this.#hpas.cache.inNamespace(namespace).map(keyOf).filter((other) => {
+      const text = other === key ? '' : this.#memory.get(other)?.selector ?? ''
+      const theirs = text === '' ? undefined : parseLabelSelector(text)
+      return theirs?.ok === true && pods.some((pod) => matchesLabels(theirs.value, pod.metadata.labels))
+    }).sort()
     if (others.length === 0) return { pods, problem: undefined }
     return { pods, problem: { reason: 'AmbiguousSelector', message: `pods by selector ${selector} are controlled by multiple HPAs: [${[key, ...others].join(' ')}]` } }
   }
@@ -169,7 +170,9 @@ class HpaController implements Controller {
   }
 
   async #writeStatus(hpa: HorizontalPodAutoscaler, status: HorizontalPodAutoscalerStatus): Promise<void> {
-    if (sameJson(status, hpa.status)) return
+    // The API shows no metrics as null.
+    const comparable = (one: HorizontalPodAutoscalerStatus | undefined): object => ({ ...one, currentMetrics: one?.currentMetrics ?? [] })
+    if (sameJson(comparable(status), comparable(hpa.status))) return
     this.#hpas.assume(await this.#deps.client.resource(hpaType).updateStatus({ ...hpa, status }))
   }
 }

@@ -125,6 +125,15 @@ describe('controllers / hpa / controller', () => {
     deepEqual([api.writes.length, api.written.length, events], [before, 0, []])
   })
 
+  it('writes nothing again if it has no metrics, which the API shows as null', async () => {
+    add()
+    await run()
+    api.change(`${hpaPath}/web`, (old: HorizontalPodAutoscaler) => ({ ...old, status: { ...old.status, currentMetrics: null } }))
+    const before = api.writes.length
+    await run()
+    equal(api.writes.length, before)
+  })
+
   it('says that a target has no requests', async () => {
     addPods({})
     add()
