@@ -12,7 +12,7 @@ import type { Ingress } from '../../objects/generated/networking-v1.ts'
 import { hostClaims } from '../../objects/hosts/all-claims.ts'
 import type { HostClaims } from '../../objects/hosts/claims.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
-import { isOwnIngress } from '../../objects/services/ingress-class.ts'
+import { isOwnIngress, wantsTheSame } from '../../objects/services/ingress-class.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { classFaults, ingressAddresses, type IngressFault, ingressFaults, takenHosts } from './plan.ts'
 
@@ -66,9 +66,7 @@ export function ingressController(deps: ControllerDeps): Controller {
 
   const watch = (sink: KeySink): (() => void) => {
     const all = (): void => ingresses.cache.list().forEach((ingress) => sink.add(keyOf(ingress)))
-    const within = (namespace: string | undefined): void => ingresses.cache.list().forEach((ingress) => {
-      if (ingress.metadata.namespace === namespace) sink.add(keyOf(ingress))
-    })
+    const within = (namespace: string | undefined): void => ingresses.cache.inNamespace(namespace).forEach((ingress) => sink.add(keyOf(ingress)))
     /** What one has, another one may want. */
     const anew = (): void => {
       claims = undefined
@@ -77,7 +75,7 @@ export function ingressController(deps: ControllerDeps): Controller {
     return together(
       ingresses.onChange(({ kind, object, previous }) => {
         // Their status changes no claim, and it is written into each of them.
-        if (kind !== 'deleted' && previous !== undefined && previous.metadata.generation === object.metadata.generation && sameJson(previous.metadata.annotations, object.metadata.annotations)) sink.add(keyOf(object))
+        if (kind === 'updated' && wantsTheSame(previous, object)) sink.add(keyOf(object))
         else anew()
       }),
       classes.onChange(anew), gatewayClasses.onChange(anew), gateways.onChange(anew), routes.onChange(anew), grants.onChange(anew),

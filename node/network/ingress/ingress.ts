@@ -7,14 +7,17 @@ import type { Logger } from '../../base/logger.ts'
 import type { MembershipView } from '../../base/views.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
 import type { Informers } from '../../client/informers.ts'
+import { keyOf } from '../../client/object-cache.ts'
 import { endpointSlices, gatewayClasses, gateways, httpRoutes, ingressClasses, ingresses, namespaces, nodes, referenceGrants, secrets, services } from '../../client/resource-types.ts'
 import { slicesByService } from '../../client/slices-by-service.ts'
 import { ranked } from '../../objects/services/announcer.ts'
 import { ownGateways } from '../../objects/gateway/listeners.ts'
 import type { Gateway } from '../../objects/gateway/types.ts'
 import { hostClaims, ownCertificates } from '../../objects/hosts/all-claims.ts'
-import { isOwnIngress } from '../../objects/services/ingress-class.ts'
-import { nodesByAddress, zoneOf } from '../../objects/node-address.ts'
+import type { HostClaims } from '../../objects/hosts/claims.ts'
+import { serviceKeys } from '../../objects/services/endpoints.ts'
+import { isOwnIngress, wantsTheSame } from '../../objects/services/ingress-class.ts'
+import { internalAddress, nodesByAddress, zoneOf } from '../../objects/node-address.ts'
 import { youngRoom } from '../../platform/young-room.ts'
 import { ingressesTold, ingressRetryMs } from '../limits.ts'
 import { gatewayParts } from './gateway-model.ts'
@@ -33,6 +36,12 @@ export interface IngressDeps {
 
 const usualPorts: IngressPorts = { http: 80, https: 443 }
 
+/** The same lookup, which notes each key that it is asked for. */
+const noting = <T>(asked: Set<string>, find: (key: string) => T) => (key: string): T => {
+  asked.add(key)
+  return find(key)
+}
+
 export class Ingress {
   readonly #deps: IngressDeps
   readonly #self: string
@@ -41,6 +50,11 @@ export class Ingress {
   #worker: Worker | undefined
   #retry: Timer | undefined
   #sent = ''
+  /** Who has which host; undefined after a change of what claims any. */
+  #claims: HostClaims | undefined
+  /** Keys of what the last table was made of, or would have been if it existed. No change of the others changes the table. */
+  readonly #usedServices = new Set<string>()
+  readonly #usedSecrets = new Set<string>()
   #dirty = false
   #stopped = false
   /** Versions of Secrets that cannot be used, by Ingress and Secret. */
@@ -60,22 +74,34 @@ export class Ingress {
   async start(): Promise<void> {
     const { informers, membership } = this.#deps
     const dirty = (): void => this.#changed()
+    const claimsChanged = (): void => {
+      this.#claims = undefined
+      dirty()
+    }
+    const servicesChanged = (keys: readonly string[]): void => {
+      if (keys.some((key) => this.#usedServices.has(key))) dirty()
+    }
     this.#endings.push(
       membership.onChange(dirty),
-      informers.of(ingresses).onChange(dirty),
-      informers.of(ingressClasses).onChange(dirty),
-      informers.of(services).onChange(dirty),
-      informers.of(endpointSlices).onChange(dirty),
-      informers.of(gatewayClasses).onChange(dirty),
-      informers.of(gateways).onChange(dirty),
-      informers.of(httpRoutes).onChange(dirty),
-      informers.of(referenceGrants).onChange(dirty),
+      informers.of(nodes).onChange(({ kind, object, previous }) => {
+        if (kind !== 'updated' || internalAddress(previous) !== internalAddress(object) || zoneOf(previous) !== zoneOf(object)) dirty()
+      }),
+      informers.of(services).onChange(({ object }) => servicesChanged([keyOf(object)])),
+      informers.of(endpointSlices).onChange(({ object, previous = object }) => servicesChanged([...serviceKeys(object), ...serviceKeys(previous)])),
+      informers.of(ingresses).onChange(({ kind, object, previous }) => {
+        if (kind !== 'updated' || !wantsTheSame(previous, object)) claimsChanged()
+      }),
+      informers.of(ingressClasses).onChange(claimsChanged),
+      informers.of(gatewayClasses).onChange(claimsChanged),
+      informers.of(gateways).onChange(claimsChanged),
+      informers.of(httpRoutes).onChange(claimsChanged),
+      informers.of(referenceGrants).onChange(claimsChanged),
       // Only Gateways ask for their labels.
       informers.of(namespaces).onChange(() => {
-        if (informers.of(gateways).cache.list().length > 0) dirty()
+        if (informers.of(gateways).cache.size > 0) claimsChanged()
       }),
       informers.of(secrets).onChange(({ object }) => {
-        if (object.type === 'kubernetes.io/tls') dirty()
+        if (this.#usedSecrets.has(keyOf(object))) claimsChanged()
       }),
     )
     await informers.whenSynced()
@@ -192,10 +218,13 @@ export class Ingress {
 
   #table(): RouteTable {
     const { informers, membership } = this.#deps
+    const [serviceCache, secretCache] = [informers.of(services).cache, informers.of(secrets).cache]
+    this.#usedServices.clear()
+    if (this.#claims === undefined) this.#usedSecrets.clear()
     const world = {
-      service: (key: string) => informers.of(services).cache.get(key),
-      secret: (key: string) => informers.of(secrets).cache.get(key),
-      slicesOf: slicesByService(informers),
+      service: noting(this.#usedServices, (key) => serviceCache.get(key)),
+      secret: noting(this.#usedSecrets, (key) => secretCache.get(key)),
+      slicesOf: noting(this.#usedServices, slicesByService(informers)),
       members: membership.members(),
       self: this.#self,
       zone: zoneOf(informers.of(nodes).cache.get(this.#self)),
@@ -210,7 +239,7 @@ export class Ingress {
       grants: informers.of(referenceGrants).cache.list(),
       labelsOfNamespace: (name: string) => informers.of(namespaces).cache.get(name)?.metadata.labels,
     } as const
-    const claims = hostClaims({ ...wanted, secret: world.secret })
+    const claims = (this.#claims ??= hostClaims({ ...wanted, secret: world.secret }))
     const table = routeTable({ ...world, claims, ingresses: wanted.ingresses, classes: wanted.ingressClasses })
     const parts = gatewayParts({ ...world, ...wanted, claims })
     const certificates = ownCertificates([...table.certificates, ...parts?.certificates ?? []], claims)

@@ -1,5 +1,6 @@
 // The cluster's own Ingress class and what belongs to it, as its maker, admission, controller and proxy must agree on it.
 // Source: Kubernetes documentation, "Ingress", default IngressClass.
+import { isEqual } from '../access.ts'
 import type { Service, ServicePort } from '../generated/core-v1.ts'
 import type { Ingress, IngressClass, IngressServiceBackend } from '../generated/networking-v1.ts'
 
@@ -32,3 +33,7 @@ export function portOf(service: Service, backend: IngressServiceBackend): Servic
   const { name, number } = backend.port ?? {}
   return service.spec?.ports?.find((port) => (name !== undefined && name !== '' ? port.name === name : port.port === number))
 }
+
+/** Whether a change of an Ingress leaves what it asks for as it was, as a change of its status does. */
+export const wantsTheSame = (before: Ingress, after: Ingress): boolean =>
+  isEqual(before.spec, after.spec) && (['uid', 'deletionTimestamp', 'annotations'] as const).every((field) => isEqual(before.metadata[field], after.metadata[field]))

@@ -2,6 +2,7 @@
 // here are its beginning and what it tells people.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { once } from 'node:events'
+import { createServer as createWebServer } from 'node:http'
 import { type AddressInfo, createServer } from 'node:net'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import type { MemberView, MembershipView } from '../../../../node/base/views.ts'
@@ -10,11 +11,13 @@ import { Informers } from '../../../../node/client/informers.ts'
 import { Ingress } from '../../../../node/network/ingress/ingress.ts'
 import { ranked } from '../../../../node/objects/services/announcer.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
+import { FakeApi, settle } from '../../../support/fake-api.ts'
 
 const pem = (what: string): string => Buffer.from(`-----BEGIN ${what}-----\nAAAA\n-----END ${what}-----\n`).toString('base64')
 const members = ['a', 'b'].map((name): MemberView => ({ name, peerId: name, state: 'alive', sinceMs: 0 }))
-const membership: MembershipView = { members: () => members, onChange: () => () => undefined }
+/** Each new table asks who is alive. */
+let asked = 0
+const membership: MembershipView = { members: () => (asked++, members), onChange: () => () => undefined }
 
 describe('network / ingress / ingress', () => {
   let api: FakeApi
@@ -68,5 +71,37 @@ describe('network / ingress / ingress', () => {
     await begin('a', port)
     match(told[0] ?? '', new RegExp(`^a Warning PeerNotServing Ingress web The peer a does not serve it \\(.*EADDRINUSE.*\\)\\. Stop what else uses its ports ${port} and 0\\.$`))
     taken.close()
+  })
+
+  it('follows a Service and endpoints that come later, and makes no table for those of others', async () => {
+    const [web, free] = [createWebServer((_request, answer) => answer.end()).listen(0, '127.0.0.1'), createServer().listen(0)]
+    await Promise.all([once(web, 'listening'), once(free, 'listening')])
+    const { port } = free.address() as AddressInfo
+    await once(free.close(), 'close')
+    const answers = (status: number): Promise<boolean> => eventually(`answer ${status}`, async () => (await fetch(`http://127.0.0.1:${port}/`, { method: 'HEAD' })).status === status)
+    const serve = async (name: string): Promise<void> => {
+      api.put('/api/v1/namespaces/default/services', { metadata: { name }, spec: { clusterIP: '10.96.0.9', ports: [{ port: 80, protocol: 'TCP' }] } } as never)
+      await settle(12)
+      api.put('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', {
+        metadata: { name, labels: { 'kubernetes.io/service-name': name } }, addressType: 'IPv4', ports: [{ name: '', port: (web.address() as AddressInfo).port, protocol: 'TCP' }],
+        endpoints: [{ addresses: ['127.0.0.1'], conditions: { ready: true } }],
+      } as never)
+      await settle(12)
+    }
+    try {
+      await begin('a', port)
+      await answers(503)
+      const before = asked
+      await serve('other')
+      api.change('/apis/networking.k8s.io/v1/namespaces/default/ingresses/web', (old: object) => ({ ...old, status: { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } } }))
+      await settle(12)
+      equal(asked, before)
+      await serve('web')
+      await answers(200)
+      api.remove('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/web')
+      await answers(503)
+    } finally {
+      web.close()
+    }
   })
 })
