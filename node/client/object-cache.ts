@@ -75,6 +75,11 @@ export class ObjectCache<T extends ApiObject> {
     return found
   }
 
+  /** How many they are. */
+  countByIndex(name: string, value: string): number {
+    return this.#indexes.get(name)?.keys.get(value)?.size ?? 0
+  }
+
   /** The objects of one namespace. The first call makes an index. */
   inNamespace(namespace: string | undefined): readonly T[] {
     this.addIndex(namespaceIndex, byNamespace)

@@ -53,13 +53,15 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
   const status = statusOf(view, places)
   const againAfterMs = nextLookInMs(view)
   if (set.metadata.deletionTimestamp !== undefined) return { create: [], remove: [], status, againAfterMs }
-  const settled = places.map((place) => settle(view, place))
+  const wanted = places.filter((place) => place.run)
+  const surge = surgeOf(set, wanted.length)
+  const settled = places.map((place) => settle(view, place, surge))
   const known = new Set(nodes.map((node) => node.metadata.name))
   const lost = pods.filter((pod) => (pod.spec?.nodeName ?? '') === '' && !isEnding(pod) && !known.has(nodeOf(pod)))
   const create = settled.flatMap((one) => one.create)
   const remove = [...lost.map((pod) => ({ pod })), ...settled.flatMap((one) => one.remove)]
   const isRolling = set.spec?.updateStrategy?.type !== 'OnDelete'
-  const rolling = isRolling ? roll(view, places) : { create: [], remove: [] }
+  const rolling = isRolling ? roll(view, wanted, surge) : { create: [], remove: [] }
   const gone = new Set(remove.map(({ pod }) => pod))
   return { create: [...create, ...rolling.create], remove: [...remove, ...rolling.remove.filter(({ pod }) => !gone.has(pod))], status, againAfterMs }
 }
@@ -73,7 +75,7 @@ const isNew = (view: DaemonSetView, pod: Pod): boolean => pod.metadata.labels?.[
 const isAvailable = (view: DaemonSetView, pod: Pod): boolean => isPodReady(pod) && isPodAvailable(pod, view.set.spec?.minReadySeconds ?? 0, view.nowMs)
 
 /** One Pod where one is wanted, none where it may not stay, and ended ones make room. */
-function settle(view: DaemonSetView, { name, run, keep, pods }: Place): Steps {
+function settle(view: DaemonSetView, { name, run, keep, pods }: Place, surge: number): Steps {
   const live = pods.filter((pod) => !isEnding(pod))
   if (!keep) return { create: [], remove: live.map((pod) => ({ pod })) }
   const over = live.filter(isPodTerminal)
@@ -81,8 +83,8 @@ function settle(view: DaemonSetView, { name, run, keep, pods }: Place): Steps {
   const remove: PodToDelete[] = over.filter((pod) => view.nowMs - Date.parse(pod.metadata.creationTimestamp ?? '') >= daemonRetryMs || pod.metadata.creationTimestamp === undefined)
     .map((pod) => ({ pod, event: pod.status?.phase === 'Failed' ? 'FailedDaemonPod' : 'SucceededDaemonPod' }))
   // One of each revision may stand side by side while the new one is not yet available.
-  const [oldest, ...others] = surgeOf(view) > 0 ? running.filter((pod) => !isNew(view, pod)) : running
-  const [fresh, ...twins] = surgeOf(view) > 0 ? running.filter((pod) => isNew(view, pod)) : []
+  const [oldest, ...others] = surge > 0 ? running.filter((pod) => !isNew(view, pod)) : running
+  const [fresh, ...twins] = surge > 0 ? running.filter((pod) => isNew(view, pod)) : []
   for (const pod of [...others, ...twins]) remove.push({ pod })
   if (oldest !== undefined && fresh !== undefined && isAvailable(view, fresh)) remove.push({ pod: oldest })
   return { create: run && pods.length === 0 ? [name] : [], remove }
@@ -93,17 +95,13 @@ function bound(value: number | string | undefined, total: number): number {
   return typeof value === 'number' ? value : Math.ceil((Number.parseInt(value, 10) / 100) * total)
 }
 
-const desiredOf = (view: DaemonSetView): number => view.nodes.filter((node) => wants(view.set, node).run).length
-
-function surgeOf(view: DaemonSetView): number {
-  const strategy = view.set.spec?.updateStrategy
-  return strategy?.type === 'OnDelete' ? 0 : bound(strategy?.rollingUpdate?.maxSurge, desiredOf(view))
+function surgeOf(set: DaemonSet, desired: number): number {
+  const strategy = set.spec?.updateStrategy
+  return strategy?.type === 'OnDelete' ? 0 : bound(strategy?.rollingUpdate?.maxSurge, desired)
 }
 
 /** Old Pods that may go, or nodes that may get a second Pod, within the bounds. */
-function roll(view: DaemonSetView, places: readonly Place[]): Steps {
-  const wanted = places.filter((place) => place.run)
-  const surge = surgeOf(view)
+function roll(view: DaemonSetView, wanted: readonly Place[], surge: number): Steps {
   return surge > 0 ? rollBeside(view, wanted, surge) : rollInPlace(view, wanted)
 }
 

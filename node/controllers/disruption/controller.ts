@@ -4,17 +4,19 @@ import type { WorkResult } from '../../base/work-queue.ts'
 import { isNotFound } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { together } from '../../client/informer.ts'
-import { keyOf } from '../../client/object-cache.ts'
+import { type Change, keyOf } from '../../client/object-cache.ts'
 import {
   deployments as deploymentType, podDisruptionBudgets as budgetType, pods as podType, replicaSets as replicaSetType, replicationControllers as replicationControllerType,
   statefulSets as statefulSetType,
 } from '../../client/resource-types.ts'
+import type { ApiObject } from '../../client/types.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { PodDisruptionBudget } from '../../objects/generated/policy-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { selects } from '../../objects/pods/label-match.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
+import { candidates } from '../label-index.ts'
 import { planDisruption } from './plan.ts'
 
 /** The disruption controller. */
@@ -27,9 +29,13 @@ export function disruptionController(deps: ControllerDeps): Controller {
   const statefulSets = deps.informers.of(statefulSetType)
   const events = deps.events('controllermanager')
 
-  const scaleOf = (pod: Pod): { readonly owner: string; readonly replicas: number } | undefined => {
+  /** By budget, the owners whose size it has asked for, as `kind/name`. A change of any other leaves its status as it is. */
+  const askedOwners = new Map<string, ReadonlySet<string>>()
+
+  const scaleOf = (pod: Pod, asked: Set<string>): { readonly owner: string; readonly replicas: number } | undefined => {
     const owner = controllerOf(pod.metadata)
     const key = `${pod.metadata.namespace}/${owner?.name}`
+    asked.add(`${owner?.kind}/${owner?.name}`)
     if (owner?.kind === 'StatefulSet') {
       const replicas = statefulSets.cache.get(key)?.spec?.replicas
       return replicas === undefined ? undefined : { owner: owner.uid, replicas }
@@ -37,6 +43,7 @@ export function disruptionController(deps: ControllerDeps): Controller {
     const set = owner?.kind === 'ReplicaSet' ? replicaSets.cache.get(key) : owner?.kind === 'ReplicationController' ? replicationControllers.cache.get(key) : undefined
     if (owner === undefined || set === undefined) return undefined
     const upper = controllerOf(set.metadata)
+    asked.add(`${upper?.kind}/${upper?.name}`)
     const deployment = upper?.kind === 'Deployment' ? deployments.cache.get(`${pod.metadata.namespace}/${upper.name}`) : undefined
     // Both ReplicaSets of a rollout are one application.
     if (upper !== undefined && deployment !== undefined) return { owner: upper.uid, replicas: deployment.spec?.replicas ?? 1 }
@@ -45,9 +52,12 @@ export function disruptionController(deps: ControllerDeps): Controller {
 
   const reconcile = async (key: string): Promise<WorkResult> => {
     const budget = budgets.cache.get(key)
+    askedOwners.delete(key)
     if (budget === undefined) return settled
-    const selected = pods.cache.inNamespace(budget.metadata.namespace).filter((pod) => selects(budget.spec?.selector, pod.metadata.labels))
-    const plan = planDisruption({ budget, pods: selected, scaleOf, nowMs: deps.clock.wallMs() })
+    const selected = candidates(pods, budget, budget.spec?.selector?.matchLabels).filter((pod) => selects(budget.spec?.selector, pod.metadata.labels))
+    const asked = new Set<string>()
+    askedOwners.set(key, asked)
+    const plan = planDisruption({ budget, pods: selected, scaleOf: (pod) => scaleOf(pod, asked), nowMs: deps.clock.wallMs() })
     const about = referenceTo(budgetType, budget)
     if (selected.length === 0) events.event(about, 'Normal', 'NoPods', 'No matching pods found')
     if (plan.failure !== undefined) events.event(about, 'Warning', 'CalculateExpectedPodCountFailed', `Failed to calculate the number of expected pods: ${plan.failure}`)
@@ -69,7 +79,10 @@ export function disruptionController(deps: ControllerDeps): Controller {
   }
 
   const watch = (sink: KeySink): (() => void) => {
-    const addBudgets = (namespace: string | undefined): void => budgets.cache.inNamespace(namespace).forEach((budget) => sink.add(keyOf(budget)))
+    const ownerChanged = (kind: string) => ({ object: { metadata } }: Change<ApiObject>): void => {
+      const owner = `${kind}/${metadata.name}`
+      for (const key of budgets.cache.inNamespace(metadata.namespace).map(keyOf)) if (askedOwners.get(key)?.has(owner) === true) sink.add(key)
+    }
     const consider = (pod: Pod): void => budgets.cache.inNamespace(pod.metadata.namespace)
       .filter((budget) => selects(budget.spec?.selector, pod.metadata.labels)).forEach((budget) => sink.add(keyOf(budget)))
     return together(
@@ -78,10 +91,10 @@ export function disruptionController(deps: ControllerDeps): Controller {
         consider(object)
         if (previous !== undefined && previous !== object) consider(previous)
       }),
-      deployments.onChange(({ object }) => addBudgets(object.metadata.namespace)),
-      replicaSets.onChange(({ object }) => addBudgets(object.metadata.namespace)),
-      replicationControllers.onChange(({ object }) => addBudgets(object.metadata.namespace)),
-      statefulSets.onChange(({ object }) => addBudgets(object.metadata.namespace)),
+      deployments.onChange(ownerChanged('Deployment')),
+      replicaSets.onChange(ownerChanged('ReplicaSet')),
+      replicationControllers.onChange(ownerChanged('ReplicationController')),
+      statefulSets.onChange(ownerChanged('StatefulSet')),
     )
   }
   return { name: 'disruption', watch, reconcile }

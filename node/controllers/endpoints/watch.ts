@@ -8,28 +8,24 @@ import type { ApiObject } from '../../client/types.ts'
 import type { Pod, Service } from '../../objects/generated/core-v1.ts'
 import { containsLabels } from '../../objects/pods/label-match.ts'
 import type { KeySink } from '../controller.ts'
+import { candidates, labelIndex, placesOf } from '../label-index.ts'
 import { hasDerivedEndpoints } from './addresses.ts'
 
 /** What is used of informers. */
 export type Followed<T extends ApiObject> = Pick<Informer<T>, 'addIndex' | 'cache' | 'onChange'>
 
-type Labels = { readonly [key: string]: string }
-
-const labelIndex = 'namespace and label'
-const places = ({ metadata }: ApiObject, labels: Labels = {}): readonly string[] => Object.entries(labels).map(([key, value]) => `${metadata.namespace} ${key}=${value}`)
-
 /** A Service is filed under one label that it asks for: the one with the longest value, which few others share. */
 function placeOfService(service: Service): readonly string[] {
   if (!hasDerivedEndpoints(service)) return []
   const [rarest] = Object.entries(service.spec?.selector ?? {}).sort(([, a], [, b]) => b.length - a.length)
-  return rarest === undefined ? [] : places(service, Object.fromEntries([rarest]))
+  return rarest === undefined ? [] : placesOf(service, Object.fromEntries([rarest]))
 }
 
 /** Adds the keys of Services that a change of a Service or Pod concerns. */
 export function watchServicesAndPods(services: Followed<Service>, pods: Followed<Pod>, sink: KeySink): () => void {
   services.addIndex(labelIndex, placeOfService)
   const addSelecting = (pod: Pod): void => {
-    for (const place of places(pod, pod.metadata.labels)) {
+    for (const place of placesOf(pod, pod.metadata.labels)) {
       for (const service of services.cache.byIndex(labelIndex, place)) if (selectsPod(service, pod)) sink.add(keyOf(service))
     }
   }
@@ -50,9 +46,7 @@ export function watchServicesAndPods(services: Followed<Service>, pods: Followed
 /** The Pods that the Service selects. */
 export function podsOfService(service: Service, pods: Followed<Pod>): readonly Pod[] {
   if (!hasDerivedEndpoints(service)) return []
-  pods.addIndex(labelIndex, (pod) => places(pod, pod.metadata.labels))
-  const [fewest = []] = places(service, service.spec?.selector).map((place) => pods.cache.byIndex(labelIndex, place)).sort((a, b) => a.length - b.length)
-  return fewest.filter((pod) => selectsPod(service, pod))
+  return candidates(pods, service, service.spec?.selector).filter((pod) => selectsPod(service, pod))
 }
 
 function selectsPod(service: Service, pod: Pod): boolean {

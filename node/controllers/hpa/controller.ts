@@ -10,8 +10,9 @@ import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus } from '../
 import type { Scale } from '../../objects/generated/autoscaling-v1.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
-import { matchesLabels, parseLabelSelector } from '../../objects/selector.ts'
+import { type LabelSelector, matchesLabels, parseLabelSelector } from '../../objects/selector.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
+import { candidates } from '../label-index.ts'
 import { syncEveryMs } from './limits.ts'
 import type { PodMetrics } from './metric-world.ts'
 import { OutsideMeasures } from './outside-measures.ts'
@@ -26,7 +27,8 @@ const changesKeptMs = 1_800_000
 interface Memory {
   readonly uid: string | undefined
   readonly history: History
-  readonly selector: string
+  /** Undefined if the target has none that can be used. */
+  readonly selector: LabelSelector | undefined
 }
 
 /** The controller of horizontal pod autoscalers. */
@@ -108,7 +110,9 @@ class HpaController implements Controller {
     const plan = planScale({ hpa, selector, selectorProblem: problem, currentReplicas: current, pods, metrics, outside, history, nowMs })
     for (const { type, reason, message } of plan.warnings) this.#events.event(referenceTo(hpaType, hpa), type, reason, message)
     const changes = plan.history.changes.filter((change) => change.atMs > nowMs - changesKeptMs)
-    this.#memory.set(key, { uid: hpa.metadata.uid, selector, history: { ...plan.history, changes } })
+    const parsed = parseLabelSelector(selector)
+    const memory = { uid: hpa.metadata.uid, selector: selector !== '' && parsed.ok ? parsed.value : undefined }
+    this.#memory.set(key, { ...memory, history: { ...plan.history, changes } })
     if (plan.replicas === current) {
       await this.#writeStatus(hpa, statusAfter(hpa, plan, current, undefined, nowMs))
       return
@@ -116,7 +120,7 @@ class HpaController implements Controller {
     const problemOfWrite = await this.#write(path, { ...scale, spec: { replicas: plan.replicas } }, signal)
     await this.#tell(hpa, plan, current, problemOfWrite, nowMs)
     if (problemOfWrite !== undefined) return
-    this.#memory.set(key, { uid: hpa.metadata.uid, selector, history: { ...plan.history, changes: [...changes, { added: plan.replicas - current, atMs: nowMs }] } })
+    this.#memory.set(key, { ...memory, history: { ...plan.history, changes: [...changes, { added: plan.replicas - current, atMs: nowMs }] } })
   }
 
   /** The Pods of the target, and why its selector cannot be used, if so. */
@@ -124,11 +128,11 @@ class HpaController implements Controller {
     const { namespace = '' } = hpa.metadata
     const parsed = parseLabelSelector(selector)
     if (!parsed.ok) return { pods: [], problem: { reason: 'InvalidSelector', message: `couldn't convert selector into a corresponding internal selector object: ${parsed.message}` } }
-    const pods = this.#pods.cache.inNamespace(namespace).filter((pod) => matchesLabels(parsed.value, pod.metadata.labels))
+    const labels = Object.fromEntries(parsed.value.flatMap(({ key: label, operator, values: [value, other] }) => (operator === 'In' && value !== undefined && other === undefined ? [[label, value]] : [])))
+    const pods = candidates(this.#pods, hpa, labels).filter((pod) => matchesLabels(parsed.value, pod.metadata.labels))
     const others = this.#hpas.cache.inNamespace(namespace).map(keyOf).filter((other) => {
-      const text = other === key ? '' : this.#memory.get(other)?.selector ?? ''
-      const theirs = text === '' ? undefined : parseLabelSelector(text)
-      return theirs?.ok === true && pods.some((pod) => matchesLabels(theirs.value, pod.metadata.labels))
+      const theirs = other === key ? undefined : this.#memory.get(other)?.selector
+      return theirs !== undefined && pods.some((pod) => matchesLabels(theirs, pod.metadata.labels))
     }).sort()
     if (others.length === 0) return { pods, problem: undefined }
     return { pods, problem: { reason: 'AmbiguousSelector', message: `pods by selector ${selector} are controlled by multiple HPAs: [${[key, ...others].join(' ')}]` } }

@@ -150,7 +150,7 @@ const phases = ['Running', 'Pending']
 /** The most useful Pod first: running, and old. */
 function byUse(pods: readonly Pod[]): readonly Pod[] {
   const rank = (pod: Pod): string => `${phases.indexOf(pod.status?.phase ?? 'Pending')} ${pod.metadata.creationTimestamp ?? ''} ${pod.metadata.uid ?? ''}`
-  return [...pods].sort((a, b) => (rank(a) < rank(b) ? -1 : 1))
+  return pods.map((pod) => ({ pod, rank: rank(pod) })).sort((a, b) => (a.rank < b.rank ? -1 : 1)).map(({ pod }) => pod)
 }
 
 function missing(job: Job, progress: Progress, trouble: ReadonlyMap<number, IndexTrouble>): readonly NewPod[] {
