@@ -3,6 +3,8 @@
 import type { WorkResult } from '../../base/work-queue.ts'
 import { isNotFound } from '../../client/errors.ts'
 import { type Informer, together } from '../../client/informer.ts'
+import { Lookups } from '../../client/lookups.ts'
+import { keyOf } from '../../client/object-cache.ts'
 import {
   gatewayClasses as classType, gateways as gatewayType, httpRoutes as routeType, ingressClasses as ingressClassType, ingresses as ingressType, namespaces as namespaceType, nodes as nodeType, referenceGrants as grantType,
   secrets as secretType, services as serviceType,
@@ -27,6 +29,7 @@ export function gatewayController({ client, informers, clock }: ControllerDeps):
   const [namespaces, nodes, services, secrets] = [informers.of(namespaceType), informers.of(nodeType), informers.of(serviceType), informers.of(secretType)]
 
   const [ingresses, ingressClasses] = [informers.of(ingressType), informers.of(ingressClassType)]
+  const [usedServices, usedSecrets] = [new Lookups(services.cache), new Lookups(secrets.cache)]
 
   const write = async <T extends ApiObject & { readonly status?: object | undefined }>(informer: Informer<T>, object: T, status: object): Promise<void> => {
     if (sameJson({ ...object.status, ...status }, object.status ?? {})) return
@@ -39,19 +42,21 @@ export function gatewayController({ client, informers, clock }: ControllerDeps):
   }
 
   const reconcile = async (): Promise<WorkResult> => {
+    usedServices.forget()
+    usedSecrets.forget()
     const own = classes.cache.list().filter(({ spec }) => spec.controllerName === ownGatewayController)
     const nowMs = clock.wallMs()
     for (const one of own) await write(classes, one, { conditions: classConditions(one, nowMs) })
-    const listeners = viewListeners({ classes: own, gateways: gateways.cache.list(), grants: grants.cache.list(), secret: (key) => secrets.cache.get(key) })
+    const listeners = viewListeners({ classes: own, gateways: gateways.cache.list(), grants: grants.cache.list(), secret: usedSecrets.get })
     const all = routes.cache.list().filter(({ metadata }) => metadata.deletionTimestamp === undefined)
     if (listeners.length === 0 && all.length === 0) return settled
     // Loaded where there are Gateways, and not with every daemon.
     const { isPattern } = await import('../../objects/gateway/patterns.ts')
     const world = {
-      listeners, grants: grants.cache.list(), isPattern, service: (key: string) => services.cache.get(key), labelsOfNamespace: (name: string) => namespaces.cache.get(name)?.metadata.labels,
+      listeners, grants: grants.cache.list(), isPattern, service: usedServices.get, labelsOfNamespace: (name: string) => namespaces.cache.get(name)?.metadata.labels,
     }
     const claims = hostClaims({
-      ...world, ingresses: ingresses.cache.list(), ingressClasses: ingressClasses.cache.list(), gatewayClasses: own, gateways: gateways.cache.list(), httpRoutes: all, secret: (key) => secrets.cache.get(key),
+      ...world, ingresses: ingresses.cache.list(), ingressClasses: ingressClasses.cache.list(), gatewayClasses: own, gateways: gateways.cache.list(), httpRoutes: all, secret: usedSecrets.get,
     })
     const views = all.map((route) => withoutTaken(viewRoute(route, world), claims))
     const peers = readyAddresses(nodes.cache.list())
@@ -65,13 +70,19 @@ export function gatewayController({ client, informers, clock }: ControllerDeps):
 
   const watch = (sink: KeySink): (() => void) => {
     const all = (): void => sink.add(everything)
-    // Most clusters have no Gateway, and all have Services and Secrets that change.
+    // Most clusters have no Gateway.
     const ifUsed = (): void => {
-      if (gateways.cache.list().length > 0) all()
+      if (gateways.cache.size > 0) all()
     }
     return together(
       classes.onChange(all), gateways.onChange(all), routes.onChange(all), grants.onChange(all),
-      namespaces.onChange(ifUsed), ingresses.onChange(ifUsed), ingressClasses.onChange(ifUsed), services.onChange(ifUsed), secrets.onChange(ifUsed),
+      namespaces.onChange(ifUsed), ingresses.onChange(ifUsed), ingressClasses.onChange(ifUsed),
+      services.onChange(({ object }) => {
+        if (usedServices.concern(keyOf(object))) all()
+      }),
+      secrets.onChange(({ object }) => {
+        if (usedSecrets.concern(keyOf(object))) all()
+      }),
       nodes.onChange(({ kind, object, previous }) => {
         if (kind === 'deleted' || !sameJson(readyAddresses([object]), previous === undefined ? [] : readyAddresses([previous]))) ifUsed()
       }),

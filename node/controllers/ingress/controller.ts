@@ -14,7 +14,10 @@ import type { HostClaims } from '../../objects/hosts/claims.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { isOwnIngress, wantsTheSame } from '../../objects/services/ingress-class.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
-import { classFaults, ingressAddresses, type IngressFault, ingressFaults, takenHosts } from './plan.ts'
+import { backendsOf, classFaults, ingressAddresses, type IngressFault, ingressFaults, takenHosts } from './plan.ts'
+
+const serviceIndex = 'service'
+const secretIndex = 'secret'
 
 /** The controller of Ingress status and events. Keys are Ingresses. */
 export function ingressController(deps: ControllerDeps): Controller {
@@ -25,6 +28,8 @@ export function ingressController(deps: ControllerDeps): Controller {
   const nodes = deps.informers.of(nodeType)
   const [gatewayClasses, gateways, routes] = [deps.informers.of(gatewayClassType), deps.informers.of(gatewayType), deps.informers.of(routeType)]
   const [grants, namespaces] = [deps.informers.of(grantType), deps.informers.of(namespaceType)]
+  ingresses.addIndex(serviceIndex, (ingress) => backendsOf(ingress).map(({ service }) => `${ingress.metadata.namespace}/${service?.name}`))
+  ingresses.addIndex(secretIndex, ({ metadata, spec }) => (spec?.tls ?? []).map(({ secretName }) => `${metadata.namespace}/${secretName}`))
   const client = deps.client.resource(ingressType)
   const events = deps.events('ingress')
   /** What was told of an Ingress last, so that a change of a Node does not tell it again. */
@@ -66,7 +71,7 @@ export function ingressController(deps: ControllerDeps): Controller {
 
   const watch = (sink: KeySink): (() => void) => {
     const all = (): void => ingresses.cache.list().forEach((ingress) => sink.add(keyOf(ingress)))
-    const within = (namespace: string | undefined): void => ingresses.cache.inNamespace(namespace).forEach((ingress) => sink.add(keyOf(ingress)))
+    const naming = (index: string, key: string): void => ingresses.cache.byIndex(index, key).forEach((ingress) => sink.add(keyOf(ingress)))
     /** What one has, another one may want. */
     const anew = (): void => {
       claims = undefined
@@ -82,8 +87,8 @@ export function ingressController(deps: ControllerDeps): Controller {
       nodes.onChange(({ kind, object, previous }) => {
         if (kind === 'deleted' || !sameJson(ingressAddresses([object]), previous === undefined ? [] : ingressAddresses([previous]))) all()
       }),
-      services.onChange(({ object }) => within(object.metadata.namespace)),
-      secrets.onChange(({ object }) => within(object.metadata.namespace)),
+      services.onChange(({ object }) => naming(serviceIndex, keyOf(object))),
+      secrets.onChange(({ object }) => naming(secretIndex, keyOf(object))),
     )
   }
   return { name: 'ingress', watch, reconcile }

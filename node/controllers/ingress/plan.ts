@@ -16,7 +16,8 @@ export interface IngressFault {
 /** Every Ready peer answers, each at its own address. */
 export const ingressAddresses = (nodes: readonly Node[]): readonly IngressLoadBalancerIngress[] => readyAddresses(nodes).map((ip) => ({ ip }))
 
-function backendsOf(ingress: Ingress): readonly IngressBackend[] {
+/** All backends that an Ingress names. */
+export function backendsOf(ingress: Ingress): readonly IngressBackend[] {
   const { rules, defaultBackend } = ingress.spec ?? {}
   return [...(rules ?? []).flatMap((rule) => (rule.http?.paths ?? []).map((path) => path.backend)), ...(defaultBackend === undefined ? [] : [defaultBackend])]
 }

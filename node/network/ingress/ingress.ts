@@ -7,12 +7,14 @@ import type { Logger } from '../../base/logger.ts'
 import type { MembershipView } from '../../base/views.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
 import type { Informers } from '../../client/informers.ts'
+import { Lookups } from '../../client/lookups.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import { endpointSlices, gatewayClasses, gateways, httpRoutes, ingressClasses, ingresses, namespaces, nodes, referenceGrants, secrets, services } from '../../client/resource-types.ts'
 import { slicesByService } from '../../client/slices-by-service.ts'
 import { ranked } from '../../objects/services/announcer.ts'
 import { ownGateways } from '../../objects/gateway/listeners.ts'
 import type { Gateway } from '../../objects/gateway/types.ts'
+import type { Secret, Service } from '../../objects/generated/core-v1.ts'
 import { hostClaims, ownCertificates } from '../../objects/hosts/all-claims.ts'
 import type { HostClaims } from '../../objects/hosts/claims.ts'
 import { serviceKeys } from '../../objects/services/endpoints.ts'
@@ -36,12 +38,6 @@ export interface IngressDeps {
 
 const usualPorts: IngressPorts = { http: 80, https: 443 }
 
-/** The same lookup, which notes each key that it is asked for. */
-const noting = <T>(asked: Set<string>, find: (key: string) => T) => (key: string): T => {
-  asked.add(key)
-  return find(key)
-}
-
 export class Ingress {
   readonly #deps: IngressDeps
   readonly #self: string
@@ -52,9 +48,9 @@ export class Ingress {
   #sent = ''
   /** Who has which host; undefined after a change of what claims any. */
   #claims: HostClaims | undefined
-  /** Keys of what the last table was made of, or would have been if it existed. No change of the others changes the table. */
-  readonly #usedServices = new Set<string>()
-  readonly #usedSecrets = new Set<string>()
+  /** What the last table asked for. It has the endpoints of no other Services. */
+  readonly #services: Lookups<Service>
+  readonly #secrets: Lookups<Secret>
   #dirty = false
   #stopped = false
   /** Versions of Secrets that cannot be used, by Ingress and Secret. */
@@ -68,6 +64,8 @@ export class Ingress {
     this.#deps = deps
     this.#self = self
     this.#ports = ports
+    this.#services = new Lookups(deps.informers.of(services).cache)
+    this.#secrets = new Lookups(deps.informers.of(secrets).cache)
   }
 
   /** Starts to follow changes; the proxy has its index of slices by Service before. */
@@ -79,7 +77,7 @@ export class Ingress {
       dirty()
     }
     const servicesChanged = (keys: readonly string[]): void => {
-      if (keys.some((key) => this.#usedServices.has(key))) dirty()
+      if (keys.some((key) => this.#services.concern(key))) dirty()
     }
     this.#endings.push(
       membership.onChange(dirty),
@@ -101,7 +99,7 @@ export class Ingress {
         if (informers.of(gateways).cache.size > 0) claimsChanged()
       }),
       informers.of(secrets).onChange(({ object }) => {
-        if (this.#usedSecrets.has(keyOf(object))) claimsChanged()
+        if (this.#secrets.concern(keyOf(object))) claimsChanged()
       }),
     )
     await informers.whenSynced()
@@ -218,13 +216,12 @@ export class Ingress {
 
   #table(): RouteTable {
     const { informers, membership } = this.#deps
-    const [serviceCache, secretCache] = [informers.of(services).cache, informers.of(secrets).cache]
-    this.#usedServices.clear()
-    if (this.#claims === undefined) this.#usedSecrets.clear()
+    this.#services.forget()
+    if (this.#claims === undefined) this.#secrets.forget()
     const world = {
-      service: noting(this.#usedServices, (key) => serviceCache.get(key)),
-      secret: noting(this.#usedSecrets, (key) => secretCache.get(key)),
-      slicesOf: noting(this.#usedServices, slicesByService(informers)),
+      service: this.#services.get,
+      secret: this.#secrets.get,
+      slicesOf: slicesByService(informers),
       members: membership.members(),
       self: this.#self,
       zone: zoneOf(informers.of(nodes).cache.get(this.#self)),
