@@ -11,6 +11,7 @@ import type { User } from '../identity/users.ts'
 import { numberIn, stringIn } from '../objects/access.ts'
 import { isObject, metadataOf } from '../objects/encoding.ts'
 import type { JsonObject } from '../objects/json.ts'
+import { afterLongTurn } from '../platform/turn.ts'
 import type { Answer, Call, Fence, WatchFrame } from './call.ts'
 import type { Handler } from './handler.ts'
 import { requestInfo } from './request-info.ts'
@@ -59,6 +60,7 @@ export function inProcessTransport({ handler, storage, clock, record }: InProces
   return {
     send: async (request, signal = new AbortController().signal) => {
       const answer = await answerTo(request, signal)
+      if (answer.kind === 'list') await afterLongTurn()
       return isOfApi(answer) ? answeredObject(answer) : show(storage, answer)
     },
     watch: async function* (request, signal) {

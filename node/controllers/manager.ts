@@ -46,6 +46,8 @@ export interface ControllersDeps {
   readonly agreedTimeMs: () => number
   /** What other informers of this process hold. */
   readonly objects?: SharedObjects
+  /** What a reconcile waits for if the thread has been busy for long. After a takeover there are thousands that ask nobody. */
+  readonly afterLongTurn?: () => Promise<void> | undefined
   /** More controllers, from the composition root. */
   readonly more?: readonly ControllerFactory[]
   /** Freeze every object deeply; for tests. */
@@ -107,11 +109,11 @@ class ControllersTerm implements Term {
   }
 
   #queueOf(controller: Controller): WorkQueue {
-    const { clock, metrics } = this.#deps
+    const { afterLongTurn, clock, metrics } = this.#deps
     const name = controller.name
     const queue: WorkQueue = new WorkQueue({
       clock,
-      run: (key, signal) => controller.reconcile(key, signal),
+      run: (key, signal) => afterLongTurn?.()?.then(() => controller.reconcile(key, signal)) ?? controller.reconcile(key, signal),
       failed: (key, error, attempts) => {
         metrics.counter(runRetries).add({ name })
         // Losing a race is daily business; only what repeats is worth a line.

@@ -5,6 +5,7 @@ import type { SharedObjects } from '../client/shared-objects.ts'
 import { createControllers } from '../controllers/manager.ts'
 import { mastersGroup } from '../identity/users.ts'
 import { refuses } from '../platform/refusal.ts'
+import { afterLongTurn } from '../platform/turn.ts'
 import { createScheduler } from '../scheduler/scheduler.ts'
 import { signOfLifeMs } from './limits.ts'
 import type { MemberDeps } from './machine.ts'
@@ -22,7 +23,7 @@ export async function runWorks({ clock, logger, metrics, random, peer, run, stor
   await run(
     createControllers({
       transport: fenced('system:kube-controller-manager', 'controllers'),
-      clock, logger, metrics, random, membership: peer.members, takeover: peer.takeover, works: peer.works, agreedTimeMs: () => store.appliedTimeMs(), objects,
+      clock, logger, metrics, random, membership: peer.members, takeover: peer.takeover, works: peer.works, agreedTimeMs: () => store.appliedTimeMs(), objects, afterLongTurn,
       refuses: (address, port) => refuses(address, port, signOfLifeMs),
       // The cluster may get another authority.
       get rootCa() { return peer.identity.authority },

@@ -34,3 +34,21 @@ export function currentTick(): number {
   }
   return tick
 }
+
+/** After so long, work that can be cut into steps lets sockets and timers go first. */
+const longTurnMs = 50
+let firstAskedMs: number | undefined
+
+/**
+ * What to wait for before the next step of long work; undefined while the turn is young. Steps that only await each other never end the
+ * turn by themselves, so no request would be answered until the last of them.
+ */
+export function afterLongTurn(): Promise<void> | undefined {
+  if (firstAskedMs === undefined) {
+    firstAskedMs = performance.now()
+    atEndOfTurn(() => {
+      firstAskedMs = undefined
+    })
+  }
+  return performance.now() - firstAskedMs > longTurnMs ? endOfTurn() : undefined
+}

@@ -1,6 +1,7 @@
 // A cluster of many Nodes and Pods without machines: one API server on a state in memory, the daemon's own controllers and scheduler,
 // and kubelets that only say that their Pods run. One application is made in earnest, and every change that it took is kept; the
 // others are copies of it, as rows or as the same changes once more. What it costs is measured by size-loops.ts and size-copy.ts.
+import { performance } from 'node:perf_hooks'
 import { timestamp } from '../../../node/base/clock.ts'
 import type { Startable } from '../../../node/base/lifecycle.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
@@ -15,6 +16,7 @@ import { createControllers } from '../../../node/controllers/manager.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
+import { afterLongTurn } from '../../../node/platform/turn.ts'
 import { createScheduler } from '../../../node/scheduler/scheduler.ts'
 import { encodeTransaction } from '../../../protocol/message/codec.ts'
 import type { Entry } from '../../../protocol/message/entry.ts'
@@ -28,6 +30,7 @@ export const podsPerApp = 10
 const original = 'app-original'
 const namespace = 'default'
 const quietMs = 400
+const quietShare = 0.2
 const clock = systemClock()
 
 const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
@@ -129,7 +132,7 @@ export class LargeCluster {
     const works: WorksView = { epoch: () => 1, onChange: () => () => undefined, progress: () => undefined }
     const takeover: TakeoverView = { nodeIsOver: () => Promise.resolve(false), peerIsOver: () => Promise.resolve(false) }
     const deps = { clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1), membership, works, takeover, objects: this.#objects, transport: () => this.api.transport() }
-    this.#works = [createControllers({ ...deps, rootCa: this.api.authority.certificate, agreedTimeMs: () => clock.wallMs() }), createScheduler(deps)]
+    this.#works = [createControllers({ ...deps, afterLongTurn, rootCa: this.api.authority.certificate, agreedTimeMs: () => clock.wallMs() }), createScheduler(deps)]
     for (const part of this.#works) await part.start()
   }
 
@@ -151,9 +154,13 @@ export class LargeCluster {
     await this.whenQuiet()
   }
 
-  /** Resolves when nothing was written for a while. */
+  /** Resolves when nothing was written for a while, and the thread has rested: controllers may look at much without writing. */
   async whenQuiet(): Promise<void> {
-    for (let before = -1; before !== this.api.agreed.commits; await wait(quietMs)) before = this.api.agreed.commits
+    for (;;) {
+      const [commits, used] = [this.api.agreed.commits, performance.eventLoopUtilization()]
+      await wait(quietMs)
+      if (commits === this.api.agreed.commits && performance.eventLoopUtilization(used).utilization < quietShare) return
+    }
   }
 
   /** What a kubelet writes about a Pod that starts: its status, and three events. */

@@ -147,6 +147,8 @@ async function sample(cluster: LargeCluster, pods: number): Promise<SizeSample> 
   const listMs = await costOf(() => Promise.resolve(cluster.api.agreed.store.range('/registry/core/pods/').items.length))
   const turns = monitorEventLoopDelay({ resolution: 5 })
   turns.enable()
+  // It measures from one of its ticks to the next, so it sees nothing before the first.
+  await new Promise((resolve) => setTimeout(resolve, 20))
   const takeoverMs = await costOf(async () => {
     await cluster.startWorks()
     await cluster.whenQuiet()

@@ -1,7 +1,7 @@
 // What is put off to the end of the turn runs once, after everything that was ready in the turn.
-import { deepEqual } from 'node:assert/strict'
+import { deepEqual, equal, ok } from 'node:assert/strict'
 import { MessageChannel } from 'node:worker_threads'
-import { atEndOfTurn, endOfTurn } from '../../../node/platform/turn.ts'
+import { afterLongTurn, atEndOfTurn, endOfTurn } from '../../../node/platform/turn.ts'
 
 describe('platform / turn', () => {
   it('ends after all messages that wait at a port, and before timers of the next turn', async () => {
@@ -27,6 +27,15 @@ describe('platform / turn', () => {
       steps.push(`${name}2`)
     }))
     deepEqual(steps, ['a1', 'b1', 'a2', 'b2'])
+  })
+
+  it('lets a timer go off between the steps of long work, and lets nothing wait in a young turn', async () => {
+    await endOfTurn()
+    equal(afterLongTurn(), undefined)
+    let hasGoneOff = false
+    setTimeout(() => (hasGoneOff = true), 0)
+    for (const untilMs = performance.now() + 200; performance.now() < untilMs;) await afterLongTurn()
+    ok(hasGoneOff)
   })
 
   it('gives who waits again the end of the next turn', async () => {
