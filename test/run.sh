@@ -15,7 +15,8 @@ if [ "$(id -u)" = 0 ] && ! { command -v newuidmap && command -v iptables; } > /d
   apt-get update -qq > /dev/null
   apt-get install -y -qq --no-install-recommends uidmap iptables > /dev/null
 fi
-PATH=$PWD/node_modules/.bin:$PATH
+# Debian leaves the folders of nft, losetup and mke2fs out of an ordinary user's PATH.
+PATH=$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin
 export PATH
 parts=${1:-"types unit sim+cluster"}
 # Units make mounts and networks of their own: an ordinary user is root of a user namespace for them. Control groups are not to be had
