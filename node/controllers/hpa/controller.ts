@@ -103,14 +103,14 @@ class HpaController implements Controller {
     const selector = scale.status?.selector ?? ''
     const known = this.#memory.get(key)
     const history = known?.uid === hpa.metadata.uid && known !== undefined ? known.history : { recommendations: [], changes: [] }
-    const { pods, problem } = this.#selected(key, hpa, selector)
+    const parsed = parseLabelSelector(selector)
+    const { pods, problem } = this.#selected(key, hpa, selector, parsed)
     const isUsable = selector !== '' && problem === undefined
     const metrics = isUsable ? await this.#measures(hpa, selector, signal) : []
     const outside = await this.#outside.of(isUsable ? hpa.spec?.metrics ?? [] : [], hpa.metadata.namespace ?? '', selector, signal)
     const plan = planScale({ hpa, selector, selectorProblem: problem, currentReplicas: current, pods, metrics, outside, history, nowMs })
     for (const { type, reason, message } of plan.warnings) this.#events.event(referenceTo(hpaType, hpa), type, reason, message)
     const changes = plan.history.changes.filter((change) => change.atMs > nowMs - changesKeptMs)
-    const parsed = parseLabelSelector(selector)
     const memory = { uid: hpa.metadata.uid, selector: selector !== '' && parsed.ok ? parsed.value : undefined }
     this.#memory.set(key, { ...memory, history: { ...plan.history, changes } })
     if (plan.replicas === current) {
@@ -124,9 +124,8 @@ class HpaController implements Controller {
   }
 
   /** The Pods of the target, and why its selector cannot be used, if so. */
-  #selected(key: string, hpa: HorizontalPodAutoscaler, selector: string): { readonly pods: readonly Pod[]; readonly problem: Reason | undefined } {
+  #selected(key: string, hpa: HorizontalPodAutoscaler, selector: string, parsed: ReturnType<typeof parseLabelSelector>): { readonly pods: readonly Pod[]; readonly problem: Reason | undefined } {
     const { namespace = '' } = hpa.metadata
-    const parsed = parseLabelSelector(selector)
     if (!parsed.ok) return { pods: [], problem: { reason: 'InvalidSelector', message: `couldn't convert selector into a corresponding internal selector object: ${parsed.message}` } }
     const labels = Object.fromEntries(parsed.value.flatMap(({ key: label, operator, values: [value, other] }) => (operator === 'In' && value !== undefined && other === undefined ? [[label, value]] : [])))
     const pods = candidates(this.#pods, hpa, labels).filter((pod) => matchesLabels(parsed.value, pod.metadata.labels))
