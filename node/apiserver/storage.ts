@@ -91,8 +91,8 @@ export class Storage {
     return object
   }
 
-  /** The same for an object that is about to be replaced. It is not kept: history holds its bytes for minutes, and nobody will ask again. */
-  decodeToReplace(definition: ResourceDefinition, stored: Pick<StoredValue, 'value' | 'revision'>): JsonObject {
+  /** The same for an object that nobody will ask for again, such as one about to be replaced. It is not kept: its bytes may live for long. */
+  decodeOnce(definition: ResourceDefinition, stored: Pick<StoredValue, 'value' | 'revision'>): JsonObject {
     return this.#known(definition, stored.value) ?? this.#parse(definition, stored, undefined)
   }
 

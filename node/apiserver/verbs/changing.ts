@@ -85,7 +85,7 @@ async function attemptCreation({ definition, name, create }: Pick<Change, 'defin
 
 async function attemptChange(rest: Rest, call: Call, change: Change, stored: StoredValue): Promise<Answer | 'again'> {
   const { definition, namespace, name, subresource, options } = change
-  const old = rest.storage.decodeToReplace(definition, stored)
+  const old = rest.storage.decodeOnce(definition, stored)
   const made = await change.make(old)
   const wanted = checkPreconditions(rest, change, made.object, old, stored)
   const context = strategyContext(rest, 'update', subresource)

@@ -1,6 +1,6 @@
 // What the objects of a kind in a namespace use of its quotas, on this peer's copy as it is now. Where they are many, the last count is
 // kept and corrected by the changes since, so a write costs the same beside 100 objects as beside 10,000.
-import { addCount, countsWithoutAmounts, type Footprint, Footprints, hasAmounts } from '../../objects/quota.ts'
+import { addCount, countsWithoutAmounts, type Footprint, Footprints, hasAmounts } from '../../objects/footprints.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { StateReader, StoredValue } from '../../store/types.ts'
@@ -23,7 +23,7 @@ export function quotaCounts(storage: Storage, definition: ResourceDefinition, na
   const prefix = storage.prefix(definition, namespace)
   const size = store.count(prefix)
   if (!hasAmounts(group, resource)) return countsWithoutAmounts(group, resource, size)
-  const read = (stored: StoredValue): JsonObject => storage.decodeToReplace(definition, stored)
+  const read = (stored: StoredValue): JsonObject => storage.decodeOnce(definition, stored)
   const countAll = (): Map<Footprint, number> => footprints.count(group, resource, store.range(prefix).items, read)
   if (size < quotaFollowsFrom) return countAll()
   const tallies = talliesOf(store)

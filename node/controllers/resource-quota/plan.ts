@@ -3,7 +3,7 @@
 import { objectIn, stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { formatQuantity } from '../../objects/quantity.ts'
-import { type Footprint, usedOf } from '../../objects/quota.ts'
+import { type Footprint, usedOf } from '../../objects/footprints.ts'
 
 /** A kind as quotas name it. */
 export interface CountedKind {

@@ -58,10 +58,10 @@ describe('apiserver / storage / decoding', () => {
     const agreed = new HeldRounds(systemClock())
     const storage = new Storage({ store: agreed.store, agreed, clock: systemClock() })
     const stored = { value: encodeObject({ metadata: { name: 'web' } }), revision: 7 }
-    const replaced = storage.decodeToReplace(pods, stored)
+    const replaced = storage.decodeOnce(pods, stored)
     const read = storage.decode(pods, stored)
     notEqual(read, replaced)
     deepEqual(read, replaced)
-    equal(storage.decodeToReplace(pods, stored), read)
+    equal(storage.decodeOnce(pods, stored), read)
   })
 })

@@ -2,7 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { isSameUse, kindOf, kindsOf, planUsage } from '../../../../node/controllers/resource-quota/plan.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { Footprints } from '../../../../node/objects/quota.ts'
+import { Footprints } from '../../../../node/objects/footprints.ts'
 
 const pod = (cpu: string, phase = 'Running', more: JsonObject = {}): JsonObject =>
   ({ metadata: {}, spec: { containers: [{ name: 'c', resources: { requests: { cpu }, limits: { cpu: '1', memory: '64Mi' } } }], ...more }, status: { phase } })
