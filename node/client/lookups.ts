@@ -22,6 +22,11 @@ export class Lookups<T extends ApiObject> {
     return this.#asked.has(key)
   }
 
+  /** All that were asked for. */
+  keys(): Iterable<string> {
+    return this.#asked
+  }
+
   /** The computation begins anew. */
   forget(): void {
     this.#asked.clear()

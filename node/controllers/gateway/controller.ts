@@ -1,5 +1,6 @@
 // Writes the status of the cluster's own GatewayClasses and Gateways and of the HTTPRoutes that name them. All is decided at once, since
 // Gateways share ports and routes share Gateways; so there is one key. It serves no request: that is every peer's network.
+import { Gathering } from '../../base/gathering.ts'
 import type { WorkResult } from '../../base/work-queue.ts'
 import { isNotFound } from '../../client/errors.ts'
 import { type Informer, together } from '../../client/informer.ts'
@@ -69,12 +70,13 @@ export function gatewayController({ client, informers, clock }: ControllerDeps):
   }
 
   const watch = (sink: KeySink): (() => void) => {
-    const all = (): void => sink.add(everything)
+    const { changed: all, cancel } = new Gathering(clock, () => routes.cache.size + ingresses.cache.size, () => sink.add(everything))
     // Most clusters have no Gateway.
     const ifUsed = (): void => {
       if (gateways.cache.size > 0) all()
     }
     return together(
+      cancel,
       classes.onChange(all), gateways.onChange(all), routes.onChange(all), grants.onChange(all),
       namespaces.onChange(ifUsed), ingresses.onChange(ifUsed), ingressClasses.onChange(ifUsed),
       services.onChange(({ object }) => {

@@ -1,5 +1,6 @@
 // Writes into the status of the cluster's own Ingresses where they are reached, and tells by events what in them leads nowhere.
 // It serves no request: that is every peer's network.
+import { Gathering } from '../../base/gathering.ts'
 import type { WorkResult } from '../../base/work-queue.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { together } from '../../client/informer.ts'
@@ -70,7 +71,7 @@ export function ingressController(deps: ControllerDeps): Controller {
   }
 
   const watch = (sink: KeySink): (() => void) => {
-    const all = (): void => ingresses.cache.list().forEach((ingress) => sink.add(keyOf(ingress)))
+    const { changed: all, cancel } = new Gathering(deps.clock, () => ingresses.cache.size + routes.cache.size, () => ingresses.cache.list().forEach((ingress) => sink.add(keyOf(ingress))))
     const naming = (index: string, key: string): void => ingresses.cache.byIndex(index, key).forEach((ingress) => sink.add(keyOf(ingress)))
     /** What one has, another one may want. */
     const anew = (): void => {
@@ -78,6 +79,7 @@ export function ingressController(deps: ControllerDeps): Controller {
       all()
     }
     return together(
+      cancel,
       ingresses.onChange(({ kind, object, previous }) => {
         // Their status changes no claim, and it is written into each of them.
         if (kind === 'updated' && wantsTheSame(previous, object)) sink.add(keyOf(object))

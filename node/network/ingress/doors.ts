@@ -208,8 +208,9 @@ export class Doors {
     }
   }
 
-  /** Shows these certificates from now on; those that cannot be used are told of and left out. */
-  show(certificates: readonly ServedCertificate[]): void {
+  /** Shows these certificates from now on, or else the same as before, at all ports that are open. Those that cannot be used are told of and left out. */
+  show(certificates: readonly ServedCertificate[] | undefined): void {
+    if (certificates === undefined) return this.#showUnnamed()
     const contexts = new Map<string, SecureContext>()
     this.#certificates = certificates.filter((served) => {
       const id = `${served.certificate}${served.key}`

@@ -1,19 +1,20 @@
 // Makes the Gateways' part of the proxy's table out of Gateways, HTTPRoutes, Services, endpoints and Secrets. Pure. Where a route
 // holds and what it may name is decided in node/objects/gateway, which the status comes from as well.
-import type { Secret, Service, ServicePort } from '../../objects/generated/core-v1.ts'
+import type { Secret, Service } from '../../objects/generated/core-v1.ts'
 import { byAge, isServed, type ListenerView, viewListeners } from '../../objects/gateway/listeners.ts'
 import { type BackendView, type RuleView, viewRoute } from '../../objects/gateway/routes.ts'
 import type { CorsFilter, Gateway, GatewayClass, HeaderModifier, HttpFilter, HttpMatch, HttpRoute, HttpRule, PathModifier, ReferenceGrant, RequestRedirect } from '../../objects/gateway/types.ts'
 import type { HostClaims } from '../../objects/hosts/claims.ts'
 import { withoutTaken } from '../../objects/hosts/route-claims.ts'
 import type { Labels } from '../../objects/selector.ts'
-import { type ProxyInput, servingBackends } from '../proxy/model.ts'
+import type { ServingInput } from '../proxy/model.ts'
 import type { HeaderEdits } from './forwarding.ts'
 import type { CrossOrigin, GatewayRoute, GatewayRule, GatewayTable, Mirror, PathEdit, Redirect, RuleMatch, Share, ValueMatch } from './gateway-table.ts'
+import { pairOf, targetOf } from './named.ts'
 import type { ServedCertificate } from './routing.ts'
 import type { Target } from './types.ts'
 
-export interface GatewayInput extends Pick<ProxyInput, 'slicesOf' | 'members' | 'self' | 'zone' | 'nodeByAddress'> {
+export interface GatewayInput extends ServingInput {
   readonly gatewayClasses: readonly GatewayClass[]
   readonly gateways: readonly Gateway[]
   readonly httpRoutes: readonly HttpRoute[]
@@ -30,9 +31,6 @@ export interface GatewayParts {
   readonly gateways: GatewayTable
   readonly certificates: readonly ServedCertificate[]
 }
-
-/** Kubernetes documentation, Service, "Application protocol": HTTP/2 over cleartext with prior knowledge. */
-const http2Protocol = 'kubernetes.io/h2c'
 
 const nameOf = ({ metadata }: Pick<Service, 'metadata'>): string => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`
 
@@ -79,10 +77,6 @@ function wholeMsOf({ timeouts }: HttpRule): number | undefined {
   return all.length === 0 ? undefined : Math.min(...all)
 }
 
-/** A Service's port as it is asked. */
-const targetOf = (service: Service, port: ServicePort, input: GatewayInput): Target =>
-  ({ service: nameOf(service), isHttp2: port.appProtocol === http2Protocol, backends: servingBackends(service, port, input) })
-
 function shareOf({ rule, mirrors }: RuleView, { reference, service, port, fault }: BackendView | Partial<BackendView>, input: GatewayInput): Share {
   const filters: readonly HttpFilter[] = [...rule.filters ?? [], ...reference?.filters ?? []]
   const weight = reference?.weight ?? 1
@@ -118,12 +112,10 @@ function ruleOf(view: RuleView, input: GatewayInput): GatewayRule {
   }
 }
 
-const decoded = (secret: Secret | undefined, name: string): string => Buffer.from(secret?.data?.[name] ?? '', 'base64').toString()
-
 function certificatesOf({ gateway, listener, certificates }: ListenerView, input: GatewayInput): readonly ServedCertificate[] {
   return certificates.map((key) => ({
     hosts: [patternOf(listener.hostname ?? '')], ingress: nameOf(gateway), secret: key, isGateway: true,
-    certificate: decoded(input.secret(key), 'tls.crt'), key: decoded(input.secret(key), 'tls.key'), ...(listener.port === usualTlsPort ? {} : { port: listener.port }),
+    ...pairOf(input.secret(key)), ...(listener.port === usualTlsPort ? {} : { port: listener.port }),
   }))
 }
 

@@ -1,32 +1,37 @@
 // The Ingress of one peer: follows Ingresses, Gateways, Services, endpoints, Secrets and members in the peer's own copy, and hands
-// each new table to the proxy's thread. It starts the thread with the first Ingress or Gateway of its class, so that a cluster without
+// each new table and changed endpoints to the proxy's thread. It starts the thread with the first Ingress or Gateway of its class, so that a cluster without
 // one pays nothing. It decides nothing itself: model.ts and gateway-model.ts make the table.
 import { Worker } from 'node:worker_threads'
 import type { Clock, Timer } from '../../base/clock.ts'
+import { Gathering } from '../../base/gathering.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { MembershipView } from '../../base/views.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
 import type { Informers } from '../../client/informers.ts'
 import { Lookups } from '../../client/lookups.ts'
-import { keyOf } from '../../client/object-cache.ts'
+import { type Change, keyOf } from '../../client/object-cache.ts'
 import { endpointSlices, gatewayClasses, gateways, httpRoutes, ingressClasses, ingresses, namespaces, nodes, referenceGrants, secrets, services } from '../../client/resource-types.ts'
 import { slicesByService } from '../../client/slices-by-service.ts'
 import { ranked } from '../../objects/services/announcer.ts'
 import { ownGateways } from '../../objects/gateway/listeners.ts'
-import type { Gateway } from '../../objects/gateway/types.ts'
+import type { Gateway, HttpRoute } from '../../objects/gateway/types.ts'
 import type { Secret, Service } from '../../objects/generated/core-v1.ts'
+import type { Ingress as IngressObject } from '../../objects/generated/networking-v1.ts'
 import { hostClaims, ownCertificates } from '../../objects/hosts/all-claims.ts'
 import type { HostClaims } from '../../objects/hosts/claims.ts'
 import { serviceKeys } from '../../objects/services/endpoints.ts'
 import { isOwnIngress, wantsTheSame } from '../../objects/services/ingress-class.ts'
 import { internalAddress, nodesByAddress, zoneOf } from '../../objects/node-address.ts'
+import { sameJson } from '../../objects/pods/fnv.ts'
 import { youngRoom } from '../../platform/young-room.ts'
 import { ingressesTold, ingressRetryMs } from '../limits.ts'
+import type { ServingInput } from '../proxy/model.ts'
+import { endpointNews } from './endpoints.ts'
 import { gatewayParts } from './gateway-model.ts'
 import { routeTable } from './model.ts'
-import type { CertificateOrigin, RouteTable } from './routing.ts'
+import type { CertificateOrigin, RouteTable, ServedCertificate } from './routing.ts'
 import type { IngressPorts } from './doors.ts'
-import type { IngressReport } from './worker.ts'
+import type { IngressOrder, IngressReport } from './worker.ts'
 
 export interface IngressDeps {
   readonly informers: Informers
@@ -45,13 +50,18 @@ export class Ingress {
   readonly #endings: (() => void)[] = []
   #worker: Worker | undefined
   #retry: Timer | undefined
-  #sent = ''
+  readonly #gathering: Gathering
+  /** The certificates that the thread has; undefined if it is new. */
+  #shown: readonly ServedCertificate[] | undefined
   /** Who has which host; undefined after a change of what claims any. */
   #claims: HostClaims | undefined
   /** What the last table asked for. It has the endpoints of no other Services. */
   readonly #services: Lookups<Service>
   readonly #secrets: Lookups<Secret>
-  #dirty = false
+  #isTableDue = false
+  /** Services whose backends may be others than the thread knows. */
+  readonly #moved = new Set<string>()
+  #isTelling = false
   #stopped = false
   /** Versions of Secrets that cannot be used, by Ingress and Secret. */
   readonly #broken = new Map<string, string>()
@@ -64,6 +74,8 @@ export class Ingress {
     this.#deps = deps
     this.#self = self
     this.#ports = ports
+    const [own, routes] = [deps.informers.of(ingresses).cache, deps.informers.of(httpRoutes).cache]
+    this.#gathering = new Gathering(deps.clock, () => own.size + routes.size, () => this.#tableIsDue())
     this.#services = new Lookups(deps.informers.of(services).cache)
     this.#secrets = new Lookups(deps.informers.of(secrets).cache)
   }
@@ -71,28 +83,29 @@ export class Ingress {
   /** Starts to follow changes; the proxy has its index of slices by Service before. */
   async start(): Promise<void> {
     const { informers, membership } = this.#deps
-    const dirty = (): void => this.#changed()
     const claimsChanged = (): void => {
       this.#claims = undefined
-      dirty()
+      this.#gathering.changed()
     }
-    const servicesChanged = (keys: readonly string[]): void => {
-      if (keys.some((key) => this.#services.concern(key))) dirty()
+    const wishChanged = ({ kind, object, previous }: Change<IngressObject | Gateway | HttpRoute>): void => {
+      if (kind !== 'updated' || !wantsTheSame(previous, object)) claimsChanged()
     }
+    const allMoved = (): void => this.#endpointsChanged(this.#services.keys())
     this.#endings.push(
-      membership.onChange(dirty),
+      this.#gathering.cancel,
+      membership.onChange(allMoved),
       informers.of(nodes).onChange(({ kind, object, previous }) => {
-        if (kind !== 'updated' || internalAddress(previous) !== internalAddress(object) || zoneOf(previous) !== zoneOf(object)) dirty()
+        if (kind !== 'updated' || internalAddress(previous) !== internalAddress(object) || zoneOf(previous) !== zoneOf(object)) allMoved()
       }),
-      informers.of(services).onChange(({ object }) => servicesChanged([keyOf(object)])),
-      informers.of(endpointSlices).onChange(({ object, previous = object }) => servicesChanged([...serviceKeys(object), ...serviceKeys(previous)])),
-      informers.of(ingresses).onChange(({ kind, object, previous }) => {
-        if (kind !== 'updated' || !wantsTheSame(previous, object)) claimsChanged()
+      informers.of(services).onChange(({ object }) => {
+        if (this.#services.concern(keyOf(object))) this.#gathering.changed()
       }),
+      informers.of(endpointSlices).onChange(({ object, previous = object }) => this.#endpointsChanged([...serviceKeys(object), ...serviceKeys(previous)])),
+      informers.of(ingresses).onChange(wishChanged),
       informers.of(ingressClasses).onChange(claimsChanged),
       informers.of(gatewayClasses).onChange(claimsChanged),
-      informers.of(gateways).onChange(claimsChanged),
-      informers.of(httpRoutes).onChange(claimsChanged),
+      informers.of(gateways).onChange(wishChanged),
+      informers.of(httpRoutes).onChange(wishChanged),
       informers.of(referenceGrants).onChange(claimsChanged),
       // Only Gateways ask for their labels.
       informers.of(namespaces).onChange(() => {
@@ -103,7 +116,7 @@ export class Ingress {
       }),
     )
     await informers.whenSynced()
-    this.#changed()
+    this.#tableIsDue()
   }
 
   async stop(): Promise<void> {
@@ -114,34 +127,50 @@ export class Ingress {
     this.#worker = undefined
   }
 
-  /** A whole burst of events belongs to one turn of the loop: one table for all of it. */
-  #changed(): void {
-    if (this.#dirty || this.#stopped) return
-    this.#dirty = true
+  #tableIsDue(): void {
+    this.#isTableDue = true
+    this.#tellSoon()
+  }
+
+  /** Endpoints never wait for a table: requests would go to Pods that have ended. */
+  #endpointsChanged(keys: Iterable<string>): void {
+    for (const key of keys) if (this.#services.concern(key)) this.#moved.add(key)
+    if (this.#moved.size > 0) this.#tellSoon()
+  }
+
+  /** A whole burst of events belongs to one turn of the loop: one message for all of it. */
+  #tellSoon(): void {
+    if (this.#isTelling) return
+    this.#isTelling = true
     queueMicrotask(() => {
-      this.#dirty = false
-      if (!this.#stopped) this.#send(this.#table())
+      this.#isTelling = false
+      if (this.#stopped) return
+      if (this.#isTableDue) this.#send(this.#table())
+      else this.#tell({ kind: 'endpoints', news: endpointNews(this.#moved, this.#services.get, this.#serving()) })
+      this.#isTableDue = false
+      this.#moved.clear()
     })
   }
 
-  #send(table: RouteTable): void {
-    if (table.routes.length === 0 && table.gateways === undefined && this.#worker === undefined) return
-    if (this.#worker === undefined) {
-      if (this.#retry === undefined) this.#begin(table)
-      return
-    }
-    const text = JSON.stringify(table)
-    if (text === this.#sent) return
-    this.#sent = text
-    this.#worker.postMessage(table)
+  #tell(order: IngressOrder): void {
+    this.#worker?.postMessage(order)
   }
 
-  #begin(table: RouteTable): void {
+  #send(table: RouteTable): void {
+    const { certificates, ...ways } = table
+    if (this.#worker === undefined) {
+      if ((ways.routes.length === 0 && ways.gateways === undefined) || this.#retry !== undefined) return
+      this.#begin()
+    }
+    this.#tell({ kind: 'table', table: sameJson(certificates, this.#shown) ? ways : table })
+    this.#shown = certificates
+  }
+
+  #begin(): void {
     const { logger } = this.#deps
     const worker = new Worker(new URL('worker.ts', import.meta.url), { name: 'ingress', workerData: this.#ports, resourceLimits: youngRoom(8) })
     this.#worker = worker
-    this.#sent = JSON.stringify(table)
-    worker.postMessage(table)
+    this.#shown = undefined
     worker.on('message', (report: IngressReport) => {
       if (report.kind === 'listening') {
         this.#closed = undefined
@@ -161,9 +190,7 @@ export class Ingress {
     if (this.#stopped || this.#retry !== undefined) return
     this.#retry = this.#deps.clock.after(ingressRetryMs, () => {
       this.#retry = undefined
-      // The same table is news to whoever did not do what it says.
-      this.#sent = ''
-      this.#changed()
+      this.#tableIsDue()
     })
   }
 
@@ -202,7 +229,7 @@ export class Ingress {
   /** Every peer finds it out; one tells people. */
   #tellBroken({ ingress, secret, hosts, isGateway = false }: CertificateOrigin, reason: string): void {
     const { informers, membership, events, logger } = this.#deps
-    // It is found again with every new table, and told once a version of the Secret.
+    // It is found again whenever a certificate changes, and told once a version of the Secret.
     const version = informers.of(secrets).cache.get(isGateway ? secret : `${ingress.slice(0, ingress.indexOf('/'))}/${secret}`)?.metadata.resourceVersion ?? ''
     if (this.#broken.get(`${ingress} ${secret}`) === version) return
     this.#broken.set(`${ingress} ${secret}`, version)
@@ -214,19 +241,17 @@ export class Ingress {
     events.event(about, 'Warning', 'CertificateBroken', `The certificate and key of the Secret ${secret} cannot be used (${reason}): its hosts have no certificate. Make it anew with kubectl create secret tls.`)
   }
 
-  #table(): RouteTable {
+  #serving(): ServingInput {
     const { informers, membership } = this.#deps
+    const { cache } = informers.of(nodes)
+    return { slicesOf: slicesByService(informers), members: membership.members(), self: this.#self, zone: zoneOf(cache.get(this.#self)), nodeByAddress: nodesByAddress(cache.list()) }
+  }
+
+  #table(): RouteTable {
+    const { informers } = this.#deps
     this.#services.forget()
     if (this.#claims === undefined) this.#secrets.forget()
-    const world = {
-      service: this.#services.get,
-      secret: this.#secrets.get,
-      slicesOf: slicesByService(informers),
-      members: membership.members(),
-      self: this.#self,
-      zone: zoneOf(informers.of(nodes).cache.get(this.#self)),
-      nodeByAddress: nodesByAddress(informers.of(nodes).cache.list()),
-    } as const
+    const world = { ...this.#serving(), service: this.#services.get, secret: this.#secrets.get } as const
     const wanted = {
       ingresses: informers.of(ingresses).cache.list(),
       ingressClasses: informers.of(ingressClasses).cache.list(),

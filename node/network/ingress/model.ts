@@ -6,10 +6,12 @@ import type { Ingress, IngressBackend, IngressClass } from '../../objects/genera
 import { HostClaims } from '../../objects/hosts/claims.ts'
 import { claimsOfIngresses } from '../../objects/hosts/ingress-claims.ts'
 import { answerTimeoutAnnotation, classOf, isOwnIngress, ownIngressController, portOf, usualTimeoutAnnotation } from '../../objects/services/ingress-class.ts'
-import { type Backend, type ProxyInput, servingBackends } from '../proxy/model.ts'
+import type { ServingInput } from '../proxy/model.ts'
+import { pairOf, targetOf } from './named.ts'
 import type { Route, RouteTable, ServedCertificate } from './routing.ts'
+import type { Target } from './types.ts'
 
-export interface IngressInput extends Pick<ProxyInput, 'slicesOf' | 'members' | 'self' | 'zone' | 'nodeByAddress'> {
+export interface IngressInput extends ServingInput {
   readonly ingresses: readonly Ingress[]
   readonly classes: readonly IngressClass[]
   /** By `namespace/name`. */
@@ -21,9 +23,6 @@ export interface IngressInput extends Pick<ProxyInput, 'slicesOf' | 'members' | 
 
 const order = (ingress: Ingress): string => `${ingress.metadata.creationTimestamp ?? ''}/${ingress.metadata.namespace ?? ''}/${ingress.metadata.name ?? ''}`
 
-/** Kubernetes documentation, Service, "Application protocol": HTTP/2 over cleartext with prior knowledge. */
-const http2Protocol = 'kubernetes.io/h2c'
-
 /** The time in milliseconds; undefined if nothing ends an answer. Text that is no time says nothing. */
 function answerMsOf(ingress: Ingress, classes: readonly IngressClass[]): number | undefined {
   const own = classes.find((one) => one.spec?.controller === ownIngressController && [undefined, one.metadata.name].includes(classOf(ingress)))
@@ -34,11 +33,11 @@ function answerMsOf(ingress: Ingress, classes: readonly IngressClass[]): number 
   return seconds === 0 ? undefined : seconds * 1_000
 }
 
-function backendsOf(namespace: string, backend: IngressBackend, input: IngressInput): { readonly service: string; readonly isHttp2: boolean; readonly backends: readonly Backend[] } {
+function backendsOf(namespace: string, backend: IngressBackend, input: IngressInput): Target {
   const key = `${namespace}/${backend.service?.name ?? ''}`
   const service = input.service(key)
   const port = service === undefined || backend.service === undefined ? undefined : portOf(service, backend.service)
-  return { service: key, isHttp2: port?.appProtocol === http2Protocol, backends: service === undefined || port === undefined ? [] : servingBackends(service, port, input) }
+  return service === undefined || port === undefined ? { service: key, isHttp2: false, backends: [] } : targetOf(service, port, input)
 }
 
 function routesOf(ingress: Ingress, input: IngressInput): readonly Route[] {
@@ -60,14 +59,12 @@ function routesOf(ingress: Ingress, input: IngressInput): readonly Route[] {
   return [...routes, ...[...hosts].map((host): Route => ({ host, path: '/', match: 'prefix', isDefault: true, ...target }))]
 }
 
-const decoded = (secret: Secret | undefined, name: string): string => Buffer.from(secret?.data?.[name] ?? '', 'base64').toString()
-
 function certificatesOf(ingress: Ingress, input: IngressInput): readonly ServedCertificate[] {
   const every = (ingress.spec?.rules ?? []).flatMap((rule) => (rule.host === undefined || rule.host === '' ? [] : [rule.host]))
   return (ingress.spec?.tls ?? []).flatMap((tls) => {
     const secret = input.secret(`${ingress.metadata.namespace ?? ''}/${tls.secretName ?? ''}`)
     const hosts = (tls.hosts === undefined || tls.hosts.length === 0 ? every : tls.hosts).map((host) => host.toLowerCase())
-    const [certificate, key] = [decoded(secret, 'tls.crt'), decoded(secret, 'tls.key')]
+    const { certificate, key } = pairOf(secret)
     return certificate === '' || key === '' ? [] : [{ hosts, ingress: `${ingress.metadata.namespace ?? ''}/${ingress.metadata.name ?? ''}`, secret: tls.secretName ?? '', certificate, key }]
   })
 }

@@ -43,6 +43,9 @@ export interface RouteTable {
   readonly gateways?: GatewayTable
 }
 
+/** A table as the proxy is told of it. Certificates are most of its bytes, and are left out if they are those of the last. */
+export type TableNews = Omit<RouteTable, 'certificates'> & Partial<Pick<RouteTable, 'certificates'>>
+
 /** A request's host as it is compared: without port and final dot, in lower case. */
 export function hostName(header: string | undefined): string {
   const text = (header ?? '').toLowerCase()

@@ -7,10 +7,11 @@ import type { Backend } from '../proxy/model.ts'
 import { ingressTries } from '../limits.ts'
 import { Doors, type IngressPorts } from './doors.ts'
 import { Copying } from './copying.ts'
+import { backendKey, type EndpointNews, Endpoints } from './endpoints.ts'
 import { clientOf, type Exchange, type Sent } from './exchange.ts'
 import { type ClientFacts, edited, endToEnd, namesTwoHosts } from './forwarding.ts'
 import { repeatable } from './pools.ts'
-import { type CertificateOrigin, hostName, type RouteTable } from './routing.ts'
+import { type CertificateOrigin, hostName, type TableNews } from './routing.ts'
 import { ingressTimes } from './times.ts'
 import type { BackendFailure, Cancel, Target } from './types.ts'
 import { Upstreams } from './upstream.ts'
@@ -21,6 +22,7 @@ export class IngressServer {
   readonly #copying: Copying
   readonly #doors: Doors
   #index: WayIndex = { routes: new Map(), rules: new Map() }
+  #endpoints = new Endpoints({ routes: [] })
   /** All backends of the table, as `address:port`. */
   #inService: ReadonlySet<string> = new Set()
   #usualPorts: ReadonlySet<number> = new Set()
@@ -56,17 +58,28 @@ export class IngressServer {
   }
 
   /** Puts a table into force for what is asked from now on. */
-  use(table: RouteTable): void {
+  use(table: TableNews): void {
     this.#index = indexWays(table)
     this.#doors.open(table.gateways?.listeners ?? [])
     this.#doors.show(table.certificates)
-    const shares = (table.gateways?.routes ?? []).flatMap(({ rules }) => rules.flatMap((rule) => rule.shares.flatMap(({ target, mirrors = [] }) => [...(target === undefined ? [] : [target]), ...mirrors.map((mirror) => mirror.target)])))
-    this.#inService = new Set([...table.routes, ...shares].flatMap((target) => target.backends.map(keyOf)))
+    this.#endpoints = new Endpoints(table)
+    this.#letOthersGo()
+  }
+
+  /** Puts other backends into force for some Services of the table. */
+  useEndpoints(news: EndpointNews): void {
+    this.#endpoints.change(news)
+    this.#letOthersGo()
+  }
+
+  #letOthersGo(): void {
+    this.#inService = this.#endpoints.inService()
     this.#upstreams.keepOnly(this.#inService)
   }
 
   #way(method: string, target: string, headers: readonly string[], { host, port, isEncrypted }: ClientFacts): Way {
-    return findWay(this.#index, { method, target, headers, host: hostName(host), port, isEncrypted, isUsualPort: this.#usualPorts.has(port) }, Math.random)
+    const way = findWay(this.#index, { method, target, headers, host: hostName(host), port, isEncrypted, isUsualPort: this.#usualPorts.has(port) }, Math.random)
+    return way.kind === 'answer' ? way : { kind: 'target', target: this.#endpoints.current(way.target) }
   }
 
   /** The backends in the order in which this request tries them. */
@@ -132,7 +145,7 @@ export class IngressServer {
    */
   #successor(exchange: Exchange, backend: Backend, failure: BackendFailure): Target | undefined {
     const maySendAgain = failure === 'refused' || (failure === 'broken' && !exchange.hasBody && repeatable.has(exchange.method))
-    if (!maySendAgain || this.#inService.has(keyOf(backend))) return undefined
+    if (!maySendAgain || this.#inService.has(backendKey(backend))) return undefined
     const way = this.#way(exchange.method, exchange.target, exchange.headers, exchange.client)
     return way.kind === 'answer' || way.target.backends.length === 0 ? undefined : way.target
   }
@@ -178,8 +191,6 @@ interface Errand {
   isLate: boolean
   cancel?: Cancel
 }
-
-const keyOf = ({ address, port }: Backend): string => `${address}:${port}`
 
 function fault(failure: Exclude<BackendFailure, 'refused'>, { service }: Target): readonly [status: number, why: string] {
   switch (failure) {

@@ -18,8 +18,10 @@ export interface Manner {
 
 /** Who answers a request, and how it is asked. */
 export interface Target extends Manner {
-  /** `namespace/name` of the Service, for people. */
+  /** `namespace/name` of the Service. */
   readonly service: string
+  /** Of the Service's port, empty if it has no name; undefined if there is no such port. */
+  readonly portName?: string
   /** Empty: nobody serves now. */
   readonly backends: readonly Backend[]
   /** Changes of the answer's headers. */

@@ -3,7 +3,7 @@
 // backend is passed in.
 import { crossOriginEdits, crossOriginHeaders, isPreflight } from './cross-origin.ts'
 import { editedTarget, findRule, goesBefore, indexRules, locationOf, type RuleIndex, shareOf } from './gateway-rules.ts'
-import { findRoute, indexRoutes, type RouteIndex, type RouteTable } from './routing.ts'
+import { findRoute, indexRoutes, type RouteIndex, type TableNews } from './routing.ts'
 import type { Target } from './types.ts'
 
 export type Way =
@@ -31,7 +31,7 @@ export interface Question {
 
 const noGateways = { listeners: [], routes: [] }
 
-export const indexWays = ({ routes, gateways = noGateways }: RouteTable): WayIndex => ({ routes: indexRoutes(routes), rules: indexRules(gateways) })
+export const indexWays = ({ routes, gateways = noGateways }: TableNews): WayIndex => ({ routes: indexRoutes(routes), rules: indexRules(gateways) })
 
 const refused = (status: number, why: string): Way => ({ kind: 'answer', status, why, headers: [] })
 

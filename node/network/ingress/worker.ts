@@ -1,13 +1,17 @@
 // The thread in which the Ingress proxy runs, so that no client's traffic delays the API or the loops of the main thread.
-// It is told the ports once and tables as they change, and tells how the start went and which certificates are broken.
+// It is told the ports once and tables and endpoints as they change, and tells how the start went and which certificates are broken.
 import { parentPort, workerData } from 'node:worker_threads'
 import { required } from '../../../protocol/base/assert.ts'
 import { messageOf } from '../../base/errors.ts'
 import { settle } from '../../platform/settling.ts'
 import type { IngressPorts } from './doors.ts'
+import type { EndpointNews } from './endpoints.ts'
 import { IngressServer } from './server.ts'
-import type { CertificateOrigin, RouteTable } from './routing.ts'
+import type { CertificateOrigin, TableNews } from './routing.ts'
 import { ingressTimes } from './times.ts'
+
+/** What the thread is told. */
+export type IngressOrder = { readonly kind: 'table'; readonly table: TableNews } | { readonly kind: 'endpoints'; readonly news: EndpointNews }
 
 /** What the thread says. */
 export type IngressReport =
@@ -24,7 +28,7 @@ const server = new IngressServer(
   ({ hosts, ingress, secret, isGateway = false }, reason) => say({ kind: 'broken', certificate: { hosts, ingress, secret, isGateway }, reason }), ingressTimes,
   (closed, reason) => say({ kind: 'closed', port: closed, reason }),
 )
-port.on('message', (table: RouteTable) => server.use(table))
+port.on('message', (order: IngressOrder) => (order.kind === 'table' ? server.use(order.table) : server.useEndpoints(order.news)))
 try {
   await server.start(ports)
   say({ kind: 'listening' })

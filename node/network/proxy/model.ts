@@ -141,8 +141,11 @@ function choose(all: readonly Candidate[], out: Suspension, { self, zone }: Here
     .sort((a, b) => (a.address === b.address ? a.port - b.port : a.address < b.address ? -1 : 1))
 }
 
+/** What the backends of a Service depend on. */
+export type ServingInput = Pick<ProxyInput, 'slicesOf' | 'members' | 'self' | 'zone' | 'nodeByAddress'>
+
 /** Where a connection to a port of the Service may go now, from anywhere in the cluster: what Ingress shares with the proxy. */
-export function servingBackends(service: Service, port: ServicePort, input: Pick<ProxyInput, 'slicesOf' | 'members' | 'self' | 'zone' | 'nodeByAddress'>): readonly Backend[] {
+export function servingBackends(service: Service, port: ServicePort, input: ServingInput): readonly Backend[] {
   const key = `${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`
   const family = familiesOf(service).includes('IPv4') ? 'IPv4' : 'IPv6'
   return choose(candidates(port, family, input.slicesOf(key), input.nodeByAddress), suspension(input.members, input.self), input)

@@ -34,6 +34,8 @@ export function portOf(service: Service, backend: IngressServiceBackend): Servic
   return service.spec?.ports?.find((port) => (name !== undefined && name !== '' ? port.name === name : port.port === number))
 }
 
-/** Whether a change of an Ingress leaves what it asks for as it was, as a change of its status does. */
-export const wantsTheSame = (before: Ingress, after: Ingress): boolean =>
+type Wish = Pick<Ingress, 'metadata'> & { readonly spec?: object | undefined }
+
+/** Whether a change of an Ingress, a Gateway or a route leaves what it asks for as it was, as a change of its status does. */
+export const wantsTheSame = (before: Wish, after: Wish): boolean =>
   isEqual(before.spec, after.spec) && (['uid', 'deletionTimestamp', 'annotations'] as const).every((field) => isEqual(before.metadata[field], after.metadata[field]))

@@ -2,7 +2,7 @@
 // here are its beginning and what it tells people.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { once } from 'node:events'
-import { createServer as createWebServer } from 'node:http'
+import { createServer as createWebServer, type Server } from 'node:http'
 import { type AddressInfo, createServer } from 'node:net'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import type { MemberView, MembershipView } from '../../../../node/base/views.ts'
@@ -19,6 +19,17 @@ const members = ['a', 'b'].map((name): MemberView => ({ name, peerId: name, stat
 let asked = 0
 const membership: MembershipView = { members: () => (asked++, members), onChange: () => () => undefined }
 
+/** A backend, a free port for the proxy, and how to wait for its answer. */
+async function site() {
+  const [web, free] = [createWebServer((_request, answer) => answer.end()).listen(0, '127.0.0.1'), createServer().listen(0)]
+  await Promise.all([once(web, 'listening'), once(free, 'listening')])
+  const { port } = free.address() as AddressInfo
+  await once(free.close(), 'close')
+  const answers = (status: number, path = '/'): Promise<boolean> =>
+    eventually(`answer ${status}`, async () => (await fetch(`http://127.0.0.1:${port}${path}`, { method: 'HEAD' })).status === status)
+  return { web, port, answers }
+}
+
 describe('network / ingress / ingress', () => {
   let api: FakeApi
   let informers: Informers
@@ -33,6 +44,16 @@ describe('network / ingress / ingress', () => {
     await ingress.start()
     await eventually(`${self} has something to say`, () => warned.length > 0)
     return warned
+  }
+
+  const serve = async (web: Server, name: string): Promise<void> => {
+    api.put('/api/v1/namespaces/default/services', { metadata: { name }, spec: { clusterIP: '10.96.0.9', ports: [{ port: 80, protocol: 'TCP' }] } } as never)
+    await settle(12)
+    api.put('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', {
+      metadata: { name, labels: { 'kubernetes.io/service-name': name } }, addressType: 'IPv4', ports: [{ name: '', port: (web.address() as AddressInfo).port, protocol: 'TCP' }],
+      endpoints: [{ addresses: ['127.0.0.1'], conditions: { ready: true } }],
+    } as never)
+    await settle(12)
   }
 
   beforeEach(() => {
@@ -74,32 +95,48 @@ describe('network / ingress / ingress', () => {
   })
 
   it('follows a Service and endpoints that come later, and makes no table for those of others', async () => {
-    const [web, free] = [createWebServer((_request, answer) => answer.end()).listen(0, '127.0.0.1'), createServer().listen(0)]
-    await Promise.all([once(web, 'listening'), once(free, 'listening')])
-    const { port } = free.address() as AddressInfo
-    await once(free.close(), 'close')
-    const answers = (status: number): Promise<boolean> => eventually(`answer ${status}`, async () => (await fetch(`http://127.0.0.1:${port}/`, { method: 'HEAD' })).status === status)
-    const serve = async (name: string): Promise<void> => {
-      api.put('/api/v1/namespaces/default/services', { metadata: { name }, spec: { clusterIP: '10.96.0.9', ports: [{ port: 80, protocol: 'TCP' }] } } as never)
-      await settle(12)
-      api.put('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', {
-        metadata: { name, labels: { 'kubernetes.io/service-name': name } }, addressType: 'IPv4', ports: [{ name: '', port: (web.address() as AddressInfo).port, protocol: 'TCP' }],
-        endpoints: [{ addresses: ['127.0.0.1'], conditions: { ready: true } }],
-      } as never)
-      await settle(12)
-    }
+    const { web, port, answers } = await site()
     try {
       await begin('a', port)
       await answers(503)
       const before = asked
-      await serve('other')
+      await serve(web, 'other')
       api.change('/apis/networking.k8s.io/v1/namespaces/default/ingresses/web', (old: object) => ({ ...old, status: { loadBalancer: { ingress: [{ ip: '10.0.0.1' }] } } }))
       await settle(12)
       equal(asked, before)
-      await serve('web')
+      await serve(web, 'web')
       await answers(200)
       api.remove('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/web')
       await answers(503)
+    } finally {
+      web.close()
+    }
+  })
+
+  it('of many Ingresses it makes one table after a wait, and endpoints do not wait for it', async () => {
+    const { web, port, answers } = await site()
+    const more = (number: number): void => void api.put('/apis/networking.k8s.io/v1/namespaces/default/ingresses', {
+      metadata: { name: `more-${number}` },
+      spec: { ingressClassName: 'shoal', rules: [{ http: { paths: [{ path: `/${number}`, pathType: 'Exact', backend: { service: { name: 'none', port: { number: 80 } } } }] } }] },
+    } as never)
+    try {
+      for (let number = 0; number < 40; number++) more(number)
+      await serve(web, 'web')
+      await begin('a', port)
+      await answers(200)
+      const before = asked
+      for (let number = 40; number < 50; number++) {
+        more(number)
+        await settle(12)
+      }
+      equal(asked, before)
+      api.change('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/web', (old: object) => ({ ...old, endpoints: [] }))
+      await answers(503)
+      api.change('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/web', (old: object) => ({ ...old, endpoints: [{ addresses: ['127.0.0.1'] }] }))
+      await answers(200, '/49')
+      api.clock.advance(1_000)
+      await answers(503, '/49')
+      await answers(200)
     } finally {
       web.close()
     }

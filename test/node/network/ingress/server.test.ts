@@ -221,5 +221,7 @@ describe('network / ingress / server', () => {
     deepEqual(await Promise.all(['a.test', 'x.b.test', 'c.test', 'd.test'].map(shown)), [bare(one), bare(two), 'refused', 'refused'])
     use([route('a.test', [portOf(backend)])], [served(three, 'a.test')])
     deepEqual(await Promise.all(['a.test', 'x.b.test'].map(shown)), [bare(three), 'refused'])
+    proxy.use({ routes: [] })
+    equal(await shown('a.test'), bare(three), 'a table that says nothing of certificates leaves them')
   })
 })
