@@ -3,7 +3,8 @@
 // may stand here too, once it is understood well enough to be told.
 import { required } from '../../protocol/base/assert.ts'
 import type { PeerId } from '../../protocol/base/ids.ts'
-import { heartbeatMs, lateTickMs, lostLeaderSpreadMs, patienceMost } from '../../protocol/consensus/limits.ts'
+import { lateEaseMs } from '../../protocol/base/lateness.ts'
+import { electionMaxMs, electionMinMs, heartbeatMs, lateTickMs, lostLeaderSpreadMs, missedMostMs, patienceMost } from '../../protocol/consensus/limits.ts'
 import { demand } from '../violation.ts'
 import { Stage } from './stage.ts'
 import type { UnderWay } from './stage.ts'
@@ -159,9 +160,68 @@ function questionsAtFormerLeader(recording: boolean): Stage {
   return stage
 }
 
+/** Two stand in one term, and the voter between them starts anew after its vote for the first. Had it forgotten that, both would lead. */
+function voteOverRestart(recording: boolean): Stage {
+  const stage = stageOf(['a', 'b', 'c'], [], recording)
+  const voter = stage.peer('b')
+  const only = (id: PeerId, kinds: readonly string[]) => (one: UnderWay): boolean => between([id, 'b'])(one) && one.message.kind === kinds[one.from === id ? 0 : 1]
+  for (const id of ['a', 'c']) {
+    stage.peer(id).wait()
+    stage.deliver(only(id, ['preVote', 'preVoteReply']))
+    stage.peer(id).sync()
+  }
+  for (const id of ['a', 'c']) {
+    stage.deliver(only(id, ['vote']))
+    voter.sync()
+    stage.deliver(only(id, ['vote', 'voteReply']))
+    voter.crashAfter(0)
+  }
+  demand(stage.peer('a').raft.isLeader && stage.peer('c').raft.term === stage.peer('a').raft.term, 'script', () => 'the two did not stand in one term')
+  return stage
+}
+
+/** Three of which 'a' has led for so long that nobody remembers how late the election was. */
+function calmStage(recording: boolean): Stage {
+  const stage = stageOf(['a', 'b', 'c'], [], recording)
+  elect(stage, 'a', ['b', 'c'])
+  for (let ms = 0; ms < patienceMost * lateEaseMs; ms += lateTickMs) {
+    for (const peer of stage.peers) peer.tick(lateTickMs)
+    settle(stage, ['a', 'b', 'c'])
+  }
+  stage.propose(stage.peer('a'))
+  settle(stage, ['a', 'b', 'c'])
+  return stage
+}
+
+const nobodyStands = (stage: Stage): boolean => stage.underWay.every(({ message }) => message.kind !== 'preVote')
+
+/** A leader that is heard later each time, and at last after twice an election timeout. Nobody stands, for timeouts grow with the delays. */
+function leaderEverLater(recording: boolean): Stage {
+  const stage = calmStage(recording)
+  for (let silentMs = electionMinMs - lateTickMs; silentMs < 2 * electionMaxMs; silentMs += lateTickMs) {
+    for (let ms = 0; ms < silentMs; ms += lateTickMs) stage.peer('b').tick(lateTickMs)
+    demand(nobodyStands(stage), 'script', () => `b stands after ${silentMs} ms`)
+    stage.propose(stage.peer('a'))
+    settle(stage, ['a', 'b', 'c'])
+  }
+  return stage
+}
+
+/** A follower stood still for longer than an election timeout. Its leader may have done so too, and gets a moment to be heard. */
+function followerWakesFirst(recording: boolean): Stage {
+  const stage = calmStage(recording)
+  stage.peer('b').tick(missedMostMs)
+  for (let ms = 0; ms < heartbeatMs; ms += lateTickMs) stage.peer('b').tick(lateTickMs)
+  demand(nobodyStands(stage), 'script', () => 'b stands as soon as it wakes')
+  return stage
+}
+
 export const scripts: readonly Script[] = [
   { name: "an old term's entry is not committed by counting (P9)", play: oldTermByCounting },
   { name: 'no change of members before the no-op (P8)', play: changeBeforeNoop },
   { name: 'a write is answered without a heartbeat', play: newMatchWithinRound },
   { name: 'questions that come to a former leader (P11)', play: questionsAtFormerLeader },
+  { name: 'a vote outlasts a restart (P2)', play: voteOverRestart },
+  { name: 'a leader that is ever later stays (P14, P19)', play: leaderEverLater },
+  { name: 'a follower that wakes before its leader waits for it (P12, P19)', play: followerWakesFirst },
 ]

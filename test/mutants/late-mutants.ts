@@ -1,9 +1,9 @@
-// Wrong variants that take who is late for dead. Runs in which nobody dies catch them, by the number of leaders and of suspicions.
+// Wrong variants that take who is late for dead. Scripts catch them, and runs in which nobody dies, by the number of leaders and of suspicions.
 import { scenario } from './mutant.ts'
 import type { Mutant } from './mutant.ts'
 
 const late = scenario('everybody gets a tenth of the processor (P14, P19)')
-const asleep = scenario('all stand still at once (P12, P19)')
+const scripts: Mutant['hunts'] = [{ kind: 'scripts' }]
 const busy = scenario('main threads that are busy (P19)')
 
 export const lateMutants: readonly Mutant[] = [
@@ -13,14 +13,14 @@ export const lateMutants: readonly Mutant[] = [
     find: "core.role.kind !== 'leader' && (core.leaderLost ? core.nowMs : core.silentToMs) >= core.electionDeadlineMs",
     replace: "core.role.kind !== 'leader' && core.nowMs >= core.electionDeadlineMs",
     also: { file: 'protocol/consensus/election.ts', find: 'core.silentToMs - core.leaderHeardMs < electionMinMs * core.patience', replace: 'core.nowMs - core.leaderHeardMs < electionMinMs * core.patience' },
-    hunts: asleep,
+    hunts: scripts,
   },
   {
     name: 'who stood still does not give the leader that time again (P12, P19)',
     file: 'protocol/consensus/core.ts',
     find: 'return this.readMs - this.missedMs',
     replace: 'return this.readMs',
-    hunts: asleep,
+    hunts: scripts,
   },
   {
     name: 'a leader that stood still steps down before it has asked (P19)',
@@ -34,7 +34,7 @@ export const lateMutants: readonly Mutant[] = [
     file: 'protocol/consensus/core.ts',
     find: 'return this.lateness.times(this.nowMs)',
     replace: 'return 1',
-    hunts: late,
+    hunts: scripts,
   },
   {
     name: 'a late tick suspects whose answers wait to be read (P23)',

@@ -26,7 +26,7 @@ const elections: readonly Mutant[] = [
     file: raft,
     find: 'const hardState: HardState = { term: core.term, vote: core.vote,',
     replace: 'const hardState: HardState = { term: core.term, vote: undefined,',
-    hunts: storms,
+    hunts: [{ kind: 'scripts' }],
   },
   {
     name: 'a vote is promised before it is on disk (P2)',
@@ -96,7 +96,7 @@ const elections: readonly Mutant[] = [
     file: raft,
     find: 'commit: Math.min(core.commit, core.unsaved - 1) }',
     replace: 'commit: core.commit }',
-    hunts: storm('usual', 7000),
+    hunts: storm('usual', 17_000),
   },
   {
     name: 'a follower that conflicts with the cut log is probed for ever (P13)',
@@ -177,7 +177,7 @@ const log: readonly Mutant[] = [
     file: core,
     find: 'for (const save of this.saves) save.lastIndex = Math.min(save.lastIndex, from - 1)',
     replace: '',
-    hunts: storm('slow disks', 6500),
+    hunts: storm('slow disks', 24_500),
   },
   {
     name: 'joined saves call committed what comes behind that word (P4)',
@@ -386,7 +386,7 @@ const leaseMutants: readonly Mutant[] = [
     file: 'protocol/engine/engine.ts',
     find: 'this.#leases.arrived(from, message)',
     replace: 'this.#leaseAsked(from, message)',
-    hunts: scenario('a lone leader that stands still and answers late (P12, P24)'),
+    hunts: scenario('a lone leader that stands still and answers late (P12, P24)', 25),
   },
   {
     name: 'a new leader does not wait for the leases of the last one (P24)',
