@@ -50,15 +50,18 @@ export function sealedAnew(stored: StoredValue, dataKey: DataKey, earlier: DataK
   return plain === undefined ? stored : { ...stored, value: encrypt(stored.key, plain, present) }
 }
 
-/** Reads that show Secrets as they were written, also under the key before the present one. Each is decrypted once while it is in the state. */
+/**
+ * Reads that show Secrets as they were written, also under the key before the present one. Readers share what was decrypted, until the
+ * collector finds that none has it any more: kept for good, it would be a second copy of all Secrets.
+ */
 export function revealing(store: StateReader, dataKey: DataKey, earlier: DataKey = () => undefined): StateReader {
-  const shown = new WeakMap<StoredValue, StoredValue>()
+  const shown = new WeakMap<StoredValue, WeakRef<StoredValue>>()
   const see = (stored: StoredValue): StoredValue => {
     if (!stored.key.startsWith(secretsPrefix)) return stored
-    let plain = shown.get(stored)
+    let plain = shown.get(stored)?.deref()
     if (plain === undefined) {
       plain = { ...stored, value: decrypt(stored.key, stored.value, dataKey(), earlier()) }
-      shown.set(stored, plain)
+      shown.set(stored, new WeakRef(plain))
     }
     return plain
   }

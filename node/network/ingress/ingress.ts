@@ -7,6 +7,7 @@ import { Gathering } from '../../base/gathering.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { MembershipView } from '../../base/views.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
+import type { Informer } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
 import { Lookups } from '../../client/lookups.ts'
 import { type Change, keyOf } from '../../client/object-cache.ts'
@@ -40,6 +41,9 @@ export interface IngressDeps {
   readonly logger: Logger
   readonly events: EventRecorder
 }
+
+/** Every peer keeps these decoded. Helm's releases are most of the bytes of all Secrets in many clusters, and hold no certificate. */
+const secretsOf = (informers: Informers): Informer<Secret> => informers.of(secrets, 'type!=helm.sh/release.v1')
 
 const usualPorts: IngressPorts = { http: 80, https: 443 }
 
@@ -77,7 +81,7 @@ export class Ingress {
     const [own, routes] = [deps.informers.of(ingresses).cache, deps.informers.of(httpRoutes).cache]
     this.#gathering = new Gathering(deps.clock, () => own.size + routes.size, () => this.#tableIsDue())
     this.#services = new Lookups(deps.informers.of(services).cache)
-    this.#secrets = new Lookups(deps.informers.of(secrets).cache)
+    this.#secrets = new Lookups(secretsOf(deps.informers).cache)
   }
 
   /** Starts to follow changes; the proxy has its index of slices by Service before. */
@@ -111,7 +115,7 @@ export class Ingress {
       informers.of(namespaces).onChange(() => {
         if (informers.of(gateways).cache.size > 0) claimsChanged()
       }),
-      informers.of(secrets).onChange(({ object }) => {
+      secretsOf(informers).onChange(({ object }) => {
         if (this.#secrets.concern(keyOf(object))) claimsChanged()
       }),
     )
@@ -230,7 +234,7 @@ export class Ingress {
   #tellBroken({ ingress, secret, hosts, isGateway = false }: CertificateOrigin, reason: string): void {
     const { informers, membership, events, logger } = this.#deps
     // It is found again whenever a certificate changes, and told once a version of the Secret.
-    const version = informers.of(secrets).cache.get(isGateway ? secret : `${ingress.slice(0, ingress.indexOf('/'))}/${secret}`)?.metadata.resourceVersion ?? ''
+    const version = secretsOf(informers).cache.get(isGateway ? secret : `${ingress.slice(0, ingress.indexOf('/'))}/${secret}`)?.metadata.resourceVersion ?? ''
     if (this.#broken.get(`${ingress} ${secret}`) === version) return
     this.#broken.set(`${ingress} ${secret}`, version)
     logger.warn('a certificate of an Ingress cannot be used', { ingress, secret, hosts, reason })

@@ -1,8 +1,10 @@
 // Secrets are ciphertext in the store and plain in the API's hands, however they are read; everything else is untouched.
 import { deepStrictEqual, doesNotMatch, match, rejects, strictEqual, throws } from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
+import { setImmediate } from 'node:timers/promises'
 import { concealing, encryptAnew, revealing } from '../../../node/daemon/secrets-at-rest.ts'
 import { secretUnreadable } from '../../../node/daemon/errors.ts'
+import { collectGarbage } from '../../../node/platform/settling.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
 import { SingleAgreed } from '../../support/single-agreed.ts'
@@ -35,6 +37,16 @@ describe('daemon / secrets at rest', () => {
     const seen = [...(await watch.next()).events, ...(await watch.next()).events]
     deepStrictEqual(seen.map((event) => (event.kind === 'put' ? [textOf(event.value.value), textOf(event.previous?.value)] : [])), [['{"open":"sesame"}', ''], ['{"open":"sesame"}', '{"open":"sesame"}']])
     watch.close()
+  })
+
+  it('are not kept decrypted once nobody has them', async () => {
+    const { agreed, store } = make()
+    await agreed.commit(put(key, '{"open":"sesame"}'), 1_000)
+    const plain = new WeakRef(store.get(key) ?? store)
+    await setImmediate()
+    collectGarbage()
+    strictEqual(plain.deref(), undefined)
+    strictEqual(textOf(store.get(key)?.value), '{"open":"sesame"}')
   })
 
   it('leave all other objects as they are', async () => {
