@@ -27,6 +27,12 @@ export const maxStrangers = 1_000
 export const strangerLifeMs = 120_000
 /** The same before TLS is done. */
 export const handshakeMostMs = 10_000
+/**
+ * A connection of HTTP/1.1 without a request is closed after this long, as in Kubernetes. A request that is on its way at that moment fails,
+ * so it is well above the pauses of clients that poll.
+ */
+export const idleConnectionMs = 90_000
+
 /** If a connection is silent for this long, the kernel asks whether the client's machine still has it, and ends it otherwise. */
 export const keepAliveMs = 180_000
 /** Requests that come in crowds let so many new connections go first. More: a flood of connections holds them up for longer. */

@@ -5,7 +5,7 @@ import type { Agent, Dispatcher } from 'undici'
 import { messageOf } from '../base/errors.ts'
 import { badCredentials, unreachableServers } from './errors.ts'
 import { eventsOf, refusalOf, valueOf } from './http-answers.ts'
-import { httpConnectMs, httpHeadersTimeoutMs, httpOnlyConnectMs } from './limits.ts'
+import { httpConnectMs, httpHeadersTimeoutMs, httpKeptMs, httpOnlyConnectMs } from './limits.ts'
 import type { ApiRequest, ApiWatchEvent, Transport } from './types.ts'
 
 export interface HttpTransportOptions {
@@ -46,7 +46,7 @@ async function createAgent(options: HttpTransportOptions, secureContext: SecureC
   const { Agent } = await import('undici')
   return new Agent({
     connect: { secureContext, servername: options.serverName, timeout: options.servers.length > 1 ? httpConnectMs : httpOnlyConnectMs },
-    headersTimeout: httpHeadersTimeoutMs, bodyTimeout: 0, allowH2: false,
+    headersTimeout: httpHeadersTimeoutMs, bodyTimeout: 0, keepAliveMaxTimeout: httpKeptMs, allowH2: false,
   })
 }
 

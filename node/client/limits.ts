@@ -38,6 +38,9 @@ export const watchLineMostBytes = 8 * 1024 * 1024
 export const httpConnectMs = 3_000
 export const httpOnlyConnectMs = 10_000
 
+/** A connection without a request is used again within this time only. One with a machine that has vanished since would swallow the request. */
+export const httpKeptMs = 3_000
+
 /** Time for the headers of an answer over HTTP; then the request fails. */
 export const httpHeadersTimeoutMs = 65_000
 

@@ -138,6 +138,8 @@ export const logLineBytes = 256 * 1024
 export const serverHeaderBytes = 64 * 1024
 /** A caller that has been silent for so long is asked by the kernel whether it is still there. */
 export const callerSilentMs = 10_000
+/** A connection without a request is closed after this long, as in Kubernetes: longer than scrapers of metrics pause. */
+export const callerIdleMs = 90_000
 /** So long the API is not asked again whose token it was, as in Kubernetes; a deleted account has its rights for that time. */
 export const tokenKnownMs = 120_000
 /** So long a right counts that somebody had, as in Kubernetes, */

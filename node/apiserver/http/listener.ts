@@ -12,7 +12,7 @@ import { dropUnsigned } from '../../platform/tls-clients.ts'
 import { cannotListen } from '../errors.ts'
 import { clientCertificate, connectionOf, exchangeOfHttp1, exchangeOfHttp2 } from '../exchange.ts'
 import type { Exchange } from '../exchange.ts'
-import { handshakeMostMs, keepAliveMs } from '../limits.ts'
+import { handshakeMostMs, idleConnectionMs, keepAliveMs } from '../limits.ts'
 import type { Connections } from './connections.ts'
 
 export interface ServingCertificate {
@@ -39,7 +39,7 @@ export class Listener {
     this.#server = createSecureServer({
       ...secureContext(serving), allowHTTP1: true, requestCert: true, rejectUnauthorized: false,
       // Unlike Node's other HTTP servers, this one leaves Nagle's algorithm on: a packet would wait up to 40 ms for the receipt of the last.
-      noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs,
+      noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs, http1Options: { keepAliveTimeout: idleConnectionMs },
       handshakeTimeout: handshakeMostMs, maxSessionMemory: 64, settings: { maxConcurrentStreams: 250, initialWindowSize: 1 << 20 },
     })
     const server = this.#server

@@ -21,7 +21,7 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import { keyExchange } from '../../platform/key-exchange.ts'
 import { dropUnsigned } from '../../platform/tls-clients.ts'
 import { kubeletCannotListen, kubeletRefused } from '../errors.ts'
-import { callerSilentMs, endpointOutWaitMs, serverHeaderBytes } from '../limits.ts'
+import { callerIdleMs, callerSilentMs, endpointOutWaitMs, serverHeaderBytes } from '../limits.ts'
 import { readLog } from '../logs/reader.ts'
 import type { Runtime } from '../runtime/types.ts'
 import type { PastUse } from '../stats/past.ts'
@@ -84,6 +84,7 @@ export class KubeletServer {
     // A caller that is gone without a word is noticed by the machines' own questions.
     const server = createServer({
       ...contextOf(certificates), requestCert: true, rejectUnauthorized: false, maxHeaderSize: serverHeaderBytes, keepAlive: true, keepAliveInitialDelay: callerSilentMs,
+      keepAliveTimeout: callerIdleMs,
     })
     // An image takes as long as it takes; Node would cut it off after five minutes.
     server.requestTimeout = 0

@@ -17,6 +17,7 @@ import { KubeletServer } from '../../../../node/kubelet/server/server.ts'
 import type { MachineStats } from '../../../../node/kubelet/stats/summary.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { FakeRuntime } from '../../../support/fake-runtime.ts'
+import { keptFor } from '../../../support/kept-for.ts'
 import { makeContainer, makePod } from '../../../support/pod-fixtures.ts'
 import { testCertificates } from '../../../support/test-certificates.ts'
 import type { TestCertificates } from '../../../support/test-certificates.ts'
@@ -122,6 +123,9 @@ describe('kubelet / server', () => {
     equal(await ask('/metrics', { ca: certificates.ca }), '401 Unauthorized')
     equal(await ask('/metrics', { ...stranger.admin, ca: certificates.ca }), '401 Unauthorized')
     equal(await ask('/metrics', { ...stranger.admin, ...token }), '200 kubelet_running_pods 1')
+  })
+  it('keeps a connection for a scraper that comes every minute', async () => {
+    equal(await keptFor({ host: '127.0.0.1', port: server.port(), path: '/metrics', ...certificates.admin }), 'timeout=90')
   })
   it('trusts no certificate more because its session goes on', async () => {
     const stranger = await testCertificates()
