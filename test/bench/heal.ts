@@ -111,7 +111,7 @@ class Patient {
     let took = Number.NaN
     for (let turn = 0; !done && performance.now() - startMs < probeTimeoutSeconds * 1000; turn++) {
       const maps = this.client(others[turn % others.length] ?? '').resource(configMaps)
-      maps.patch('bench-heal', 'default', { data: { turn: String(turn) } }, {}, AbortSignal.any([abort.signal, AbortSignal.timeout(writeTimeoutMs)])).then(
+      maps.patch('bench-heal', 'default', { data: { turn: `${startMs} ${turn}` } }, {}, AbortSignal.any([abort.signal, AbortSignal.timeout(writeTimeoutMs)])).then(
         () => {
           if (!done) took = (performance.now() - startMs) / 1000
           done = true

@@ -41,6 +41,9 @@ export interface Made {
   readonly claimed?: boolean
 }
 
+/** How an attempt ends: with the answer of a write, with one for which nothing was written, or with the wish for a newer copy. */
+export type Attempt = Answer | { readonly kind: 'unwritten'; readonly answer: Answer; readonly isDryRun: boolean } | 'again'
+
 /** Carries out a change; answers the object after it. */
 export function changeObject(rest: Rest, call: Call, change: Change): Promise<Answer> {
   const key = rest.storage.key(change.definition, change.namespace, change.name)
@@ -48,25 +51,32 @@ export function changeObject(rest: Rest, call: Call, change: Change): Promise<An
 }
 
 /**
- * Writes what `attempt` makes of the object as this peer has it, and again when the object changed meanwhile. A refusal that was
- * computed on an old copy is not the cluster's answer: it is looked at again, once, on a fresh one.
+ * Writes what `attempt` makes of the object as this peer has it, and again when the object changed meanwhile. What was
+ * computed on an old copy and not written is not the cluster's answer, be it a refusal or "nothing to change": it is looked at again, once,
+ * on a fresh one.
  */
 export async function writeStored(
-  { storage }: Rest, target: Pick<Change, 'definition' | 'namespace' | 'name' | 'create'>, attempt: (stored: StoredValue) => Promise<Answer | 'again'>,
+  { storage }: Rest, target: Pick<Change, 'definition' | 'namespace' | 'name' | 'create'>, attempt: (stored: StoredValue) => Promise<Attempt>,
 ): Promise<Answer> {
   const { definition, namespace, name } = target
   let isFresh = false
   for (let attempts = 0; attempts < maxWriteAttempts; attempts++) {
     const stored = storage.find(definition, namespace, name)
+    const isTheSame = (): boolean => storage.find(definition, namespace, name)?.revision === stored?.revision
     try {
-      const answer = await (stored === undefined ? attemptCreation(target) : attempt(stored))
-      if (answer !== 'again') return answer
+      const outcome = await (stored === undefined ? attemptCreation(target) : attempt(stored))
+      if (outcome !== 'again') {
+        if (outcome.kind !== 'unwritten') return outcome
+        // A dry run is a read, and gets its answer without a majority too.
+        if (!isFresh) await (outcome.isDryRun ? storage.fresh() : storage.freshForWrite())
+        if (isFresh || isTheSame()) return outcome.answer
+      }
       isFresh = true
     } catch (error) {
       if (!(error instanceof ApiError) || error.code >= 500 || isFresh) throw error
       await storage.freshForWrite()
       isFresh = true
-      if (storage.find(definition, namespace, name)?.revision === stored?.revision) throw error
+      if (isTheSame()) throw error
     }
   }
   throw modified(definition, name)
@@ -83,7 +93,7 @@ async function attemptCreation({ definition, name, create }: Pick<Change, 'defin
   }
 }
 
-async function attemptChange(rest: Rest, call: Call, change: Change, stored: StoredValue): Promise<Answer | 'again'> {
+async function attemptChange(rest: Rest, call: Call, change: Change, stored: StoredValue): Promise<Attempt> {
   const { definition, namespace, name, subresource, options } = change
   const old = rest.storage.decodeOnce(definition, stored)
   const made = await change.make(old)
@@ -98,8 +108,9 @@ async function attemptChange(rest: Rest, call: Call, change: Change, stored: Sto
   if (errors.length > 0) throw invalid(definition, name, errors)
   const object = allocate(rest, definition, claimed, old)
   const warnings = [...made.warnings ?? [], ...said, ...definition.warnings?.(object, old) ?? []]
-  if (isUnchanged(object, old) && !rest.storage.isOutdated(definition, stored)) return { kind: 'object', code: 200, definition, bytes: stored.value, revision: stored.revision, warnings }
-  if (options.dryRun) return { kind: 'value', code: 200, value: withMetadata(object, { resourceVersion: String(stored.revision) }), definition, warnings }
+  const unwritten = (answer: Answer): Attempt => ({ kind: 'unwritten', answer, isDryRun: options.dryRun })
+  if (isUnchanged(object, old) && !rest.storage.isOutdated(definition, stored)) return unwritten({ kind: 'object', code: 200, definition, bytes: stored.value, revision: stored.revision, warnings })
+  if (options.dryRun) return unwritten({ kind: 'value', code: 200, value: withMetadata(object, { resourceVersion: String(stored.revision) }), definition, warnings })
   const isGone = isFinished(definition, object)
   const changes = allocationChanges(definition, stored.key, old, isGone ? undefined : object, () => 'again')
   const put = await putConverted(rest, stored.key, definition, object)

@@ -14,7 +14,7 @@ import type { StoredValue } from '../../store/types.ts'
 import { admit } from '../admission/registry.ts'
 import { readRaw } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
-import { isFinished, writeStored } from './changing.ts'
+import { type Attempt, isFinished, writeStored } from './changing.ts'
 import { allocationChanges, commitGuarded, fenceGuards, putObject, versionGuard } from './committing.ts'
 import type { Guard } from './committing.ts'
 import { putConverted } from './conversions.ts'
@@ -50,9 +50,9 @@ export function deleteOne(rest: Rest, call: Call, definition: ResourceDefinition
 
 async function attemptDelete(
   rest: Rest, call: Call, definition: ResourceDefinition, namespace: string, name: string, stored: StoredValue, options: DeleteOptions,
-): Promise<Answer | 'again'> {
+): Promise<Attempt> {
   const deletion = await planDeletion(rest, call, definition, namespace, name, stored, options)
-  if (deletion.writes.length === 0) return deletion.answer(stored.revision)
+  if (deletion.writes.length === 0) return { kind: 'unwritten', answer: deletion.answer(stored.revision), isDryRun: options.dryRun }
   const revision = await commitGuarded(rest.storage, [...fenceGuards(call.fence), ...deletion.guards], deletion.writes, call)
   return revision === 'again' ? 'again' : deletion.answer(revision)
 }
@@ -202,6 +202,8 @@ function propagationOf(propagation: string | undefined, orphan: boolean | undefi
 export async function deleteCollection(rest: Rest, call: Call, definition: ResourceDefinition, namespace: string): Promise<Answer> {
   const options = await readDeleteOptions(call)
   const { selection } = readListOptions(call.query, definition)
+  // An old copy may lack all that is to go, and then nothing would be written that could be refused.
+  if (!options.dryRun) await rest.storage.freshForWrite()
   const list = await listObjects(rest.storage, call, definition, namespace)
   if (list.kind !== 'list') return list
   const waiting = list.items.filter(storedSelector(selection, definition, rest.storage))
