@@ -2,7 +2,7 @@
 import { peerRole } from '../../../protocol/base/roles.ts'
 import { guestLevel } from '../../../protocol/message/limits.ts'
 import { delay } from '../../base/clock.ts'
-import { deleteInvitation, invite, listInvitations } from '../../peer/joining/invitations.ts'
+import { deleteInvitation, invite, listInvitations, manageTimeoutMs } from '../../peer/joining/invitations.ts'
 import type { RemovalDeps } from '../../peer/joining/removal.ts'
 import { changeTrust } from '../../peer/joining/trust-change.ts'
 import type { Peer } from '../../peer/peer.ts'
@@ -11,7 +11,7 @@ import { levelLookMs, newClusterLevelMs } from '../limits.ts'
 import { type ControlRoutes, fieldOf } from './control-server.ts'
 
 export interface TrustParts {
-  readonly peer: Pick<Peer, 'identity' | 'keys'>
+  readonly peer: Pick<Peer, 'agreed' | 'identity' | 'keys'>
   readonly manage: RemovalDeps
 }
 
@@ -37,6 +37,8 @@ export function trustRoutes({ peer, manage }: TrustParts): ControlRoutes {
     'PUT /peers/*': async ({ argument, body }) => {
       const trusted = fieldOf(await body(), 'trusted')
       if (typeof trusted !== 'boolean') throw new RangeError('`trusted` is true or false')
+      // If this copy takes the machine for a guest, nothing is written that could be refused; so the copy must not be old.
+      await peer.agreed.barrier(manageTimeoutMs)
       await changeTrust({ ...manage, keys: peer.keys }, argument, trusted)
     },
   }

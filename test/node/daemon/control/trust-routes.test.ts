@@ -2,7 +2,7 @@
 import { deepEqual, match, rejects } from 'node:assert/strict'
 import type { ControlRoutes } from '../../../../node/daemon/control/control-server.ts'
 import { trustRoutes } from '../../../../node/daemon/control/trust-routes.ts'
-import { peerUnknown } from '../../../../node/peer/errors.ts'
+import { noAgreement, peerUnknown } from '../../../../node/peer/errors.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { ask } from '../../../support/control-call.ts'
 import { TestCluster, type TestPeer } from '../../../support/peers.ts'
@@ -37,5 +37,13 @@ describe('daemon / trust routes', () => {
       roles.push(role())
     }
     deepEqual(roles, ['peer', 'guest', 'peer'])
+  })
+
+  it('a peer that cannot ask the others does not say that a machine is a guest already', async () => {
+    const revoke = (): Promise<unknown> => ask(routes, 'PUT /peers/*', { argument: 'bee', body: { trusted: false } })
+    await revoke()
+    await revoke()
+    await cluster.kill('ant')
+    await rejects(revoke(), noAgreement.is)
   })
 })
