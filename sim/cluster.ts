@@ -65,6 +65,7 @@ export class Cluster {
       world,
       createEngine,
       engineOptions,
+      thrifty: options.thrifty === true,
       watcher,
       board,
       send: (from, to, message) => this.#send(from, to, message),

@@ -106,6 +106,8 @@ export interface RunOptions {
   readonly guests?: GuestOptions
   /** Messages travel as the bytes that real peers exchange. */
   readonly wire: boolean
+  /** Most of the time peers are told that processors are short, so that leaders are thrifty. */
+  readonly thrifty?: boolean
 }
 
 /** Nothing goes wrong. */
@@ -203,7 +205,8 @@ export function drawnOptions(seed: number, peers: number | undefined, faultyMs: 
   const random = seededRandom(seed)
   const drawn = random.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7])
   const swarm = swarmOptions(seed, random, peers ?? drawn, faultyMs * 1000)
-  const options = random.chance(0.25) ? { ...swarm, guests: { count: 1 + random.integer(4), troubleUs: random.pick([2_000_000, 10_000_000]) } } : swarm
+  const crowd = random.chance(0.25) ? { ...swarm, guests: { count: 1 + random.integer(4), troubleUs: random.pick([2_000_000, 10_000_000]) } } : swarm
+  const options = { ...crowd, thrifty: random.chance(0.3) }
   return weather === 'calm' ? calmed(options) : options
 }
 

@@ -39,6 +39,7 @@ export interface Surroundings {
   readonly world: World
   readonly createEngine: CreateEngine
   readonly engineOptions: Omit<EngineOptions, 'self'>
+  readonly thrifty: boolean
   readonly watcher: Required<Watcher>
   send(from: PeerId, to: PeerId, message: Message): void
   publish(from: PeerId, batch: GossipBatch): void
@@ -132,7 +133,7 @@ export class SimPeer {
     this.#holder = this.#newHolder(this.#engine, this.#requests)
     this.#life++
     this.#note(() => `${this.id} starts at ${this.#machine.index}, log to ${log.entries.at(-1)?.index ?? log.snapshot.index}, term ${log.hardState.term}`)
-    this.#ticks = new Ticks(this.#engine, this.clock)
+    this.#ticks = new Ticks(this.#engine, this.clock, this.#around.thrifty)
     this.#ticks.tick()
     if (bootstrap) this.#engine.bootstrap()
     this.#engine.applied({ index: this.#machine.index, durableIndex: this.#machine.index, system: systemState(this.#machine) })

@@ -8,6 +8,7 @@ import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
 import { lookedUp } from '../base/metrics.ts'
 import type { Metrics } from '../base/metrics.ts'
+import { shortageOf } from '../base/shortage.ts'
 import type { Transport } from '../client/types.ts'
 import type { KeyedCertificate, TokenVerifier } from '../identity/ca.ts'
 import { outdated } from '../identity/authentication.ts'
@@ -25,7 +26,6 @@ import { Aggregation } from './aggregation.ts'
 import { Cohorts } from './flow/cohorts.ts'
 import { FlowControl } from './flow/flow-control.ts'
 import { Room } from './flow/room.ts'
-import { shortageOf } from './flow/shortage.ts'
 import { WatchPace } from './flow/watch-pace.ts'
 import { Handler } from './handler.ts'
 import { Connections } from './http/connections.ts'
@@ -37,6 +37,7 @@ import type { ClientRecorder, InProcessDeps } from './in-process.ts'
 import { issuerAnswer } from './documents/issuer.ts'
 import { ServedKinds } from './kinds.ts'
 import type { KubeletConnections } from './kubelets/kubelet-connection.ts'
+import { shortageShare } from './limits.ts'
 import { clientRequests, clientSeconds, unavailableServices } from './metrics.ts'
 import { openApiDocuments, openApiIndex } from './documents/openapi.ts'
 import { storedRbac } from './access/rbac-source.ts'
@@ -118,7 +119,7 @@ export class ApiServer implements Startable {
     const renderer = { storage: this.storage, nowMs: () => deps.clock.wallMs() }
     const room = new Room(deps.metrics)
     const connections = new Connections(room, deps.clock, deps.metrics)
-    const areProcessorsShort = shortageOf(deps.clock, deps.mainWaitedMs ?? (() => 0))
+    const areProcessorsShort = shortageOf(deps.clock, deps.mainWaitedMs ?? (() => 0), shortageShare)
     const front = new Front({ handler, pace: new WatchPace(deps.clock, areProcessorsShort), flows: new FlowControl(rest, deps.clock), room, connections, tokens: this.tokens, outdated: (certificate) => this.#outdated(certificate), storage: this.storage, readableNamespaces: (user) => readableNamespaces(user, namespaceNames(rest), rest.rbac), renderer, clock: deps.clock, logger: this.#logger, metrics: deps.metrics })
     this.#upgrades = new Upgrades({ front, handler, aggregation, rest, renderer, kubelets: deps.kubelets, logger: this.#logger })
     this.#inProcess = { handler, storage: this.storage, clock: deps.clock, record: clientRecorder(deps.metrics) }

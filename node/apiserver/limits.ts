@@ -41,9 +41,8 @@ export const acceptedFirstMost = 16
 export const cohortWaitMs = 2
 /** If processors are short, a watch rests so long after it has written. Longer: clients hear later. With half of it nothing was saved. */
 export const watchGatherMs = 40
-/** Processors are short if the main thread waited for one for more than this share of a span of at least this length. */
+/** Processors are short if the main thread waited for one for more than this share of its time. */
 export const shortageShare = 0.2
-export const shortageSpanMs = 100
 /** A request that is not a watch or a stream ends after this long with 504. */
 export const requestTimeoutMs = 60_000
 /** How long a read waits for this peer to reach the version that the client has seen; then 504. */

@@ -36,6 +36,12 @@ export const loadFatalMs = 5 * 60_000
 /** The main thread is looked after this often: each look asks the kernel. */
 export const pulseMs = 400
 
+/**
+ * A leader is thrifty if its peer thread waits for a processor for more than this share of its time. With three peers on two cores and one
+ * client it waits for a fifth, and for a seventh once it is thrifty.
+ */
+export const thriftShare = 0.05
+
 /** How often the engine's status is written down for the main thread at most. It hears at once of another leader or role. */
 export const statusMs = 100
 /** How often while all is well, and neither the lease nor the log has moved. */

@@ -1,13 +1,18 @@
-// How long this process's main thread has waited for a processor, as Linux counts it: ready to run, and others ran instead, or its
-// control group had used up its time. Any thread of the process may ask.
+// How long a thread has waited for a processor, as Linux counts it: ready to run, and others ran instead, or its
+// control group had used up its time.
 import { openSync, readSync } from 'node:fs'
 import { ifMissing } from './failures.ts'
 
-const file = '/proc/self/schedstat'
 const sizeBytes = 128
 
-/** Answers the milliseconds since the process began; always 0 where the kernel does not count them. */
-export function mainThreadWait(): () => number {
+/** Of the main thread; any thread of the process may ask. */
+export const mainThreadWait = (): (() => number) => waitIn('/proc/self/schedstat')
+
+/** Of the thread that calls this. */
+export const ownThreadWait = (): (() => number) => waitIn('/proc/thread-self/schedstat')
+
+/** Answers the milliseconds since the thread began; always 0 where the kernel does not count them. */
+function waitIn(file: string): () => number {
   const open = (): number | undefined => {
     try {
       return openSync(file, 'r')

@@ -23,6 +23,7 @@ export function startLeading(core: RaftCore): void {
     lastHeartbeatMs: core.nowMs - heartbeatMs,
     restedMs: heartbeatMs,
     uncommittedBytes,
+    thrift: 'off',
     transfer: undefined,
   })
   core.appendOwn({ kind: 'noop' })

@@ -19,6 +19,12 @@ export const restingGrowth = 1.5
  */
 export const readHurryMs = 30
 
+/**
+ * A thrifty leader withholds nothing from a follower that has proposed or read within this time. Above the time between two ticks of a busy
+ * leader. Longer: less is saved; shorter: more reads wait for entries to be sent and saved first.
+ */
+export const askedLatelyMs = 200
+
 /** A voter that heard its leader more recently than this grants no vote (Raft thesis, section 4.2.3). */
 export const electionMinMs = 900
 

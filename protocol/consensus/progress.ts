@@ -28,6 +28,8 @@ export class Progress {
   sentCommit: LogIndex = 0
   /** Highest round that it was sent. */
   sentRound = 0
+  /** When it last proposed or read. */
+  askedMs = -Infinity
   /**
    * Whether it saves as fast as the log grows, found in rounds (thesis, section 4.2.1): what the log held when a round began must
    * be saved there within an election timeout. Answers alone do not count: who has a full disk answers, too.

@@ -7,7 +7,8 @@ import { RaftCore } from './core.ts'
 import { campaign, checkLeadership, electionIsDue, handleTimeoutNow, handleVoteReply, handleVoteRequest, leaderIsNear, majorityHeard, ownVoteSaved, tickElection } from './election.ts'
 import { followConfiguration, leadingOf } from './leading.ts'
 import { damagedQuietMs, damagedSilentMs, electionMaxMs, electionMinMs, keptBytes, keptEntries, leaderAloneMs, lostLeaderSpreadMs, maxUncommittedBytes, maxUncommittedEntries, maxUnsavedBytes } from './limits.ts'
-import { commitByCounting, flush, handleAppend, handleAppendReply, heartbeatDueMs, passLeadership, standbysLeftBehind, takeRead, tickReplication } from './replication.ts'
+import { commitByCounting, flush, handleAppend, handleAppendReply, passLeadership, replicationDueMs, standbysLeftBehind, takeRead, tickReplication } from './replication.ts'
+import { noteAsking } from './thrift.ts'
 import type { BootMs, LogIndex, PeerId, WallMs } from '../base/ids.ts'
 import type { Random } from '../base/random.ts'
 import type { ConsensusMessage } from '../message/consensus.ts'
@@ -54,7 +55,7 @@ export class Raft {
   }
 
   /** Time goes on: elections, heartbeats, and the checks of a leader. Since the last tick the caller slept for `restedMs` on purpose. */
-  tick(nowMs: BootMs, wallMs: WallMs, restedMs = 0): void {
+  tick(nowMs: BootMs, wallMs: WallMs, restedMs = 0, areProcessorsShort = false): void {
     const core = this.#core
     core.advance(nowMs, wallMs, restedMs)
     if (this.#startedMs === undefined) {
@@ -66,7 +67,7 @@ export class Raft {
     if (core.role.kind === 'leader') {
       checkLeadership(core)
       commitByCounting(core)
-      tickReplication(core)
+      tickReplication(core, areProcessorsShort)
       this.#passOnFromWitness()
     } else if (!electionIsDue(core)) return
     tickElection(core)
@@ -161,6 +162,7 @@ export class Raft {
     if (leading === undefined || leading.transfer !== undefined || !core.isVoter) return { kind: 'notLeader' }
     const waiting = core.log.lastIndex - core.commit
     if (waiting >= maxUncommittedEntries || leading.uncommittedBytes >= maxUncommittedBytes) return { kind: 'overloaded' }
+    noteAsking(core, proposal.peer)
     const entry = core.appendOwn({ kind: 'command', proposal, command })
     return { kind: 'appended', index: entry.index, term: entry.term }
   }
@@ -432,9 +434,9 @@ export class Raft {
     return leadingOf(this.#core)?.lastHeartbeatMs
   }
 
-  /** When this leader's next regular heartbeats are due; never on any other peer. */
-  get heartbeatDueMs(): BootMs {
-    return heartbeatDueMs(this.#core, leadingOf(this.#core))
+  /** When this leader has to tick again, for heartbeats or for what it has withheld; never on any other peer. */
+  get dueMs(): BootMs {
+    return replicationDueMs(this.#core)
   }
 
   /** The first entry of this leader's term, or undefined. */

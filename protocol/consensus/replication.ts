@@ -5,6 +5,7 @@ import { leadingOf } from './leading.ts'
 import { electionMaxMs, heartbeatMs, leaderAloneMs, maxAppendBytes, maxAppendEntries, readHurryMs, restingGrowth, restingHeartbeatMs, snapshotReminderMs } from './limits.ts'
 import { entryBytes } from './log.ts'
 import { majority, reachedByMajority } from './quorum.ts'
+import { noteAsking, tickThrift, withheld } from './thrift.ts'
 import type { BootMs, LogIndex, PeerId } from '../base/ids.ts'
 import type { ConsensusMessage } from '../message/consensus.ts'
 import type { Entry } from '../message/entry.ts'
@@ -16,18 +17,25 @@ type Append = ConsensusMessage & { readonly kind: 'append' }
 type AppendReply = ConsensusMessage & { readonly kind: 'appendReply' }
 
 /** Looks who keeps up, and begins a round when it is time. */
-export function tickReplication(core: RaftCore): void {
+export function tickReplication(core: RaftCore, areProcessorsShort: boolean): void {
   const leading = leadingOf(core)
   if (leading === undefined) return
   for (const progress of leading.progress.values()) progress.tick(core.readMs, core.log.lastIndex)
+  tickThrift(core, leading, areProcessorsShort)
   if (core.nowMs < heartbeatDueMs(core, leading)) return
   leading.restedMs = Math.max(heartbeatMs, core.nowMs - leading.lastHeartbeatMs)
   beginRound(core, leading, true)
 }
 
-/** When the next regular heartbeat is due: soon, unless all followers have everything, and at once if reads wait for whom they asked; never without a leader's part. */
-export function heartbeatDueMs(core: RaftCore, leading: Leading | undefined): BootMs {
+/** When replication wants its next tick: as soon as may be if it has withheld something, else for the next heartbeat. */
+export function replicationDueMs(core: RaftCore): BootMs {
+  const leading = leadingOf(core)
   if (leading === undefined) return Number.POSITIVE_INFINITY
+  return leading.thrift === 'owing' ? core.nowMs : heartbeatDueMs(core, leading)
+}
+
+/** When the next regular heartbeat is due: soon, unless all followers have everything, and at once if reads wait for whom they asked. */
+function heartbeatDueMs(core: RaftCore, leading: Leading): BootMs {
   const hurryMs = core.reads.roundUnderWay ? leading.partialMs + readHurryMs : Number.POSITIVE_INFINITY
   for (const { state, match } of leading.progress.values()) {
     if (state !== 'replicate' || match !== core.log.lastIndex) return Math.min(hurryMs, leading.lastHeartbeatMs + heartbeatMs)
@@ -43,7 +51,7 @@ function beginRound(core: RaftCore, leading: Leading, regular: boolean): void {
   if (regular) leading.lastHeartbeatMs = core.nowMs
   for (const [peer, progress] of regular ? leading.progress : leastMajority(core, leading)) {
     if (regular) progress.probing = false
-    sendEntries(core, leading, peer, progress)
+    sendEntries(core, leading, peer, progress, core.commit)
     if (progress.sentRound < leading.round) sendEmpty(core, leading, peer, progress)
   }
   confirmReads(core)
@@ -64,16 +72,21 @@ export function flush(core: RaftCore): void {
   if (core.reads.roundWanted && !core.reads.roundUnderWay) beginRound(core, leading, false)
   if (!core.flushWanted) return
   core.flushWanted = false
+  const waiting = withheld(core, leading)
+  if (leading.thrift === 'ticked') leading.thrift = 'on'
   for (const [peer, progress] of leading.progress) {
-    sendEntries(core, leading, peer, progress)
-    if (progress.state === 'replicate' && progress.sentCommit < Math.min(core.commit, progress.next - 1)) {
+    const without = waiting.get(peer)
+    if (without !== 'entries') sendEntries(core, leading, peer, progress, without === 'commit' ? progress.sentCommit : core.commit)
+    if (without !== undefined) {
+      if (progress.next <= core.log.lastIndex || progress.sentCommit < core.commit) leading.thrift = 'owing'
+    } else if (progress.state === 'replicate' && progress.sentCommit < Math.min(core.commit, progress.next - 1)) {
       sendEmpty(core, leading, peer, progress)
     }
   }
 }
 
-/** Sends entries until the follower has all or the limits on what may be on the way are reached. */
-function sendEntries(core: RaftCore, leading: Leading, peer: PeerId, progress: Progress): void {
+/** Sends entries until the follower has all or the limits on what may be on the way are reached. They tell of `commit`. */
+function sendEntries(core: RaftCore, leading: Leading, peer: PeerId, progress: Progress, commit: LogIndex): void {
   while (progress.state !== 'snapshot' && progress.open) {
     const { next } = progress
     if (next > core.log.lastIndex && progress.state === 'replicate') return
@@ -84,7 +97,7 @@ function sendEntries(core: RaftCore, leading: Leading, peer: PeerId, progress: P
     }
     const entries = core.log.slice(next, core.log.lastIndex, maxAppendEntries, maxAppendBytes)
     const last = next - 1 + entries.length
-    sendAppend(core, leading, peer, progress, next - 1, previousTerm, entries)
+    sendAppend(core, leading, peer, progress, next - 1, previousTerm, entries, commit)
     if (entries.length === 0) {
       progress.probing = true
       return
@@ -120,8 +133,9 @@ function sendAppend(
   previousIndex: LogIndex,
   previousTerm: number,
   entries: readonly Entry[],
+  committed = core.commit,
 ): void {
-  const commit = Math.min(core.commit, previousIndex + entries.length)
+  const commit = Math.min(committed, previousIndex + entries.length)
   progress.sentCommit = Math.max(progress.sentCommit, commit)
   progress.asked(leading.round, core.nowMs)
   core.send(peer, { kind: 'append', term: core.term, previousIndex, previousTerm, entries, commit, round: leading.round })
@@ -299,6 +313,7 @@ function knownCommit(core: RaftCore): LogIndex | undefined {
 
 /** Takes a read, which needs no round if this leader and its asker are a majority. False when this peer does not lead or too many wait. */
 export function takeRead(core: RaftCore, request: ReadRequest): boolean {
+  if (request.purpose === 'read') noteAsking(core, request.from)
   const leading = leadingOf(core)
   if (leading === undefined) return false
   const index = knownCommit(core)

@@ -88,6 +88,8 @@ export interface Leading {
   /** How long it was from the regular heartbeats before the last ones to those. */
   restedMs: number
   uncommittedBytes: number
+  /** See thrift.ts. `on`: it may withhold; `owing`: it has; `ticked`: the next flush gives everybody everything. */
+  thrift: 'off' | 'on' | 'owing' | 'ticked'
   /** Who gets the leadership, and until when we wait for it. */
   transfer: { readonly to: PeerId; readonly untilMs: BootMs } | undefined
 }

@@ -176,12 +176,12 @@ class Engine implements PeerEngine {
     if (batch.leader !== this.#self) this.#lead(batch.leader, batch.term)
   }
 
-  tick(nowMs: BootMs, wallMs: WallMs): void {
+  tick(nowMs: BootMs, wallMs: WallMs, areProcessorsShort = false): void {
     assert(nowMs >= this.#nowMs, 'time does not go back')
     const readMs = this.#nowMs
     const restedMs = this.#pace.ticks(nowMs)
     this.#nowMs = nowMs
-    this.#raft.tick(nowMs, wallMs, restedMs)
+    this.#raft.tick(nowMs, wallMs, restedMs, areProcessorsShort)
     if (this.#raft.heartbeatMs === nowMs) this.#leases.sendGranted()
     this.#roster.tick(nowMs, restedMs, !this.#raft.isLeader && this.#hearsLeader() ? this.#raft.members : nobody)
     this.#leader.tick(nowMs, readMs, { healthy: this.#healthy, full: this.#full })
@@ -200,7 +200,7 @@ class Engine implements PeerEngine {
   }
 
   sleep(nowMs: BootMs): number {
-    return this.#pace.sleeps(nowMs, Math.min(this.#roster.membership.dueMs(), this.#raft.heartbeatDueMs))
+    return this.#pace.sleeps(nowMs, Math.min(this.#roster.membership.dueMs(), this.#raft.dueMs))
   }
 
   #catchUpAsked = false

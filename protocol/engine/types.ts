@@ -166,9 +166,9 @@ export interface PeerEngine {
   gossiped(batch: GossipBatch): void
   /**
    * Call when `sleep` says so, and after a standstill before any other input. What had come by one call must be handed over before
-   * the next: others are judged by it.
+   * the next: others are judged by it. If processors are short, a leader is thrifty until then (consensus/thrift.ts).
    */
-  tick(nowMs: BootMs, wallMs: WallMs): void
+  tick(nowMs: BootMs, wallMs: WallMs, areProcessorsShort?: boolean): void
   /** How long the caller may sleep now until the next tick; what it sleeps longer is a standstill. Ask again after any input: the last answer counts. */
   sleep(nowMs: BootMs): number
   propose(proposal: ProposalId, command: Uint8Array): void

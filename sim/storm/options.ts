@@ -36,6 +36,8 @@ export interface StormOptions {
   readonly keptEntries: number
   /** Saves that wait for a disk share its next sync. */
   readonly sharedSyncs: boolean
+  /** Leaders are told that processors are short. */
+  readonly thrifty?: boolean
 }
 
 /** Storms of one kind, for orders that the usual ones meet too seldom. */
@@ -55,6 +57,8 @@ export const moods: { readonly [name: string]: Partial<StormOptions> } = {
   'shared syncs': { sharedSyncs: true, sync: 20, crash: 4, voters: 3, learners: 0, longTick: 0.2, loss: 0 },
   /** Voters that hear from others what is committed, sooner or later than from their leader. */
   hearsay: { hear: 12, voters: 5, learners: 1, longTick: 0.2, silence: 2 },
+  /** Leaders that leave some voters waiting until their next tick. */
+  thrift: { thrifty: true, propose: 15, ask: 3 },
 }
 
 /** Draws a storm of a mood. */

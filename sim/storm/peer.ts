@@ -33,6 +33,7 @@ export interface StormWorld {
   readonly keptEntries: number
   /** What waits while a disk writes is joined into its next write, as in the daemon. */
   readonly sharedSyncs: boolean
+  readonly thrifty: boolean
   send(from: PeerId, outgoing: Outgoing): void
   read(peer: StormPeer, result: ReadResult): void
   /** A running peer that has a state of at least `atLeast`. */
@@ -96,7 +97,7 @@ export class StormPeer {
 
   tick(byMs: number): void {
     this.#nowMs += byMs
-    this.raft.tick(this.#nowMs, this.#nowMs)
+    this.raft.tick(this.#nowMs, this.#nowMs, 0, this.#world.thrifty)
     if (this.damaged && this.raft.status().mayVote) this.damaged = false
     this.drive()
   }

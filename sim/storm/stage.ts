@@ -36,6 +36,7 @@ export interface StageOptions {
   readonly configuration: Configuration
   readonly keptEntries: number
   readonly sharedSyncs: boolean
+  readonly thrifty?: boolean | undefined
   readonly recording: boolean
 }
 
@@ -60,6 +61,7 @@ export class Stage {
       watcher: allWatchers([electionSafety(), logMatching(), leaderCompleteness(), this.#states]),
       keptEntries,
       sharedSyncs,
+      thrifty: options.thrifty === true,
       send: (from: PeerId, outgoing: Outgoing): void => this.#send(from, outgoing),
       read: (_peer: StormPeer, result: ReadResult): void => this.#readDone(result),
       source: (from: readonly PeerId[], atLeast: LogIndex): StormPeer | undefined =>

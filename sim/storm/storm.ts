@@ -22,7 +22,7 @@ export interface StormResult {
 export function runStorm(options: StormOptions, recording: boolean): StormResult {
   const ids = Array.from({ length: options.voters + options.learners }, (_, i) => `p${i}`)
   const configuration = { voters: ids.slice(0, options.voters), learners: ids.slice(options.voters), witnesses: [] }
-  const stage = new Stage({ seed: options.seed, configuration, keptEntries: options.keptEntries, sharedSyncs: options.sharedSyncs, recording })
+  const stage = new Stage({ seed: options.seed, configuration, keptEntries: options.keptEntries, sharedSyncs: options.sharedSyncs, thrifty: options.thrifty, recording })
   const storm = new Storm(options, stage)
   let violation: Error | undefined
   try {

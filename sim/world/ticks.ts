@@ -6,16 +6,20 @@ import type { MachineClock } from './clock.ts'
 
 /** Input that comes so long after the last tick is preceded by one. */
 const lateMs = 60
+/** A shortage of processors comes and goes. */
+const shortage = { everyMs: 4_000, forMs: 3_000 } as const
 
 export class Ticks {
   readonly #engine: PeerEngine
   readonly #clock: MachineClock
+  readonly #isShortOfProcessors: boolean
   #tickedMs: BootMs = 0
   #dueMs: BootMs = 0
 
-  constructor(engine: PeerEngine, clock: MachineClock) {
+  constructor(engine: PeerEngine, clock: MachineClock, isShortOfProcessors = false) {
     this.#engine = engine
     this.#clock = clock
+    this.#isShortOfProcessors = isShortOfProcessors
   }
 
   get isDue(): boolean {
@@ -25,7 +29,7 @@ export class Ticks {
   tick(): void {
     this.#tickedMs = this.#clock.bootMs()
     this.#dueMs = Infinity
-    this.#engine.tick(this.#tickedMs, this.#clock.wallMs())
+    this.#engine.tick(this.#tickedMs, this.#clock.wallMs(), this.#isShortOfProcessors && this.#tickedMs % shortage.everyMs < shortage.forMs)
   }
 
   /** The engine, which knows the time before it hears anybody. */

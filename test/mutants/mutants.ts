@@ -155,7 +155,7 @@ const log: readonly Mutant[] = [
     file: replication,
     find: 'core.commitTo(Math.min(message.commit, match))',
     replace: 'core.commitTo(Math.min(message.commit, log.lastIndex))',
-    also: { file: replication, find: 'const commit = Math.min(core.commit, previousIndex + entries.length)', replace: 'const commit = core.commit' },
+    also: { file: replication, find: 'const commit = Math.min(committed, previousIndex + entries.length)', replace: 'const commit = core.commit' },
     hunts: storms,
   },
   {

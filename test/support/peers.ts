@@ -228,6 +228,7 @@ function inline(logger: Logger, metrics: Metrics): PeerDeps['thread'] {
     openLog: async ({ logDirectory, logExpected, mark }, self) =>
       joinLogAndState(await openLog({ clock, metrics: noMetrics }, { directory: logDirectory, expected: logExpected }), mark, logger, self),
     mainWaitedMs: () => 0,
+    waitedMs: () => 0,
     abort: (why) => logger.error('aborted', { why }),
   })
 }

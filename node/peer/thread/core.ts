@@ -15,6 +15,7 @@ import { type Clock, delay } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Metrics } from '../../base/metrics.ts'
+import { shortageOf } from '../../base/shortage.ts'
 import { peerKeyFromBytes, type PeerKey } from '../../identity/peer-key.ts'
 import { joinMulticast } from '../../platform/multicast.ts'
 import { NoticeBoard } from '../../platform/notice-board.ts'
@@ -29,7 +30,7 @@ import { Gossip, gossipTopic } from '../wire/gossip.ts'
 import { Host } from '../wire/host.ts'
 import { JoinDoor } from '../joining/join-door.ts'
 import { Lanes } from '../wire/lanes.ts'
-import { callMs, deadLookMs, handshakeMs, mirrorProbeMs, pulseMs, quietStatusMs, statusMs } from '../limits.ts'
+import { callMs, deadLookMs, handshakeMs, mirrorProbeMs, pulseMs, quietStatusMs, statusMs, thriftShare } from '../limits.ts'
 import { noLog } from './no-log.ts'
 import { Pulse } from './pulse.ts'
 import { Questions } from '../wire/questions.ts'
@@ -55,6 +56,8 @@ export interface CoreDeps {
   readonly soon: (run: () => void) => void
   /** How long the main thread has waited for a processor in all its life. */
   readonly mainWaitedMs: () => number
+  /** And this thread. */
+  readonly waitedMs: () => number
   /** Ends the process: the main thread hangs, or the log cannot be written. */
   readonly abort: (why: string) => void
 }
@@ -182,6 +185,7 @@ export class Core {
     const questions = new Questions({ host, trust: this.#trust, clock, logger, ask, addressesOf })
     const driver = new Driver({
       engine, log, clock, logger, refusals, soon,
+      areProcessorsShort: shortageOf(clock, this.#deps.waitedMs, thriftShare),
       send: (to, frame) => lanes.send(to, frame),
       publish: (batch) => gossip?.publish(batch),
       report: (report, transfer) => this.#report(report, transfer),

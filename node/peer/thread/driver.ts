@@ -25,6 +25,7 @@ export interface DriverDeps {
   readonly clock: Clock
   readonly logger: Logger
   readonly refusals: Refusals
+  readonly areProcessorsShort: () => boolean
   readonly send: (to: PeerId, frame: Uint8Array) => void
   readonly publish: (batch: GossipBatch) => void
   /** Calls its argument at the end of the turn. */
@@ -84,7 +85,7 @@ export class Driver {
     this.#unreadTurns = nowMs - (this.#restsUntilMs ?? this.#tickedMs) > lateTickMs ? 2 : 1
     this.#tickedMs = nowMs
     this.#restsUntilMs = undefined
-    engine.tick(nowMs, clock.wallMs())
+    engine.tick(nowMs, clock.wallMs(), this.#deps.areProcessorsShort())
     this.#pumpSoon()
   }
 

@@ -7,7 +7,7 @@ import { createGuestEngine } from '../../../protocol/engine/guest.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { endWithWords } from '../../platform/last-words.ts'
 import { keepShells } from '../../platform/processes.ts'
-import { mainThreadWait } from '../../platform/processor-wait.ts'
+import { mainThreadWait, ownThreadWait } from '../../platform/processor-wait.ts'
 import { settle } from '../../platform/settling.ts'
 import { atEndOfTurn } from '../../platform/turn.ts'
 import { openLog } from '../../store/log/open-log.ts'
@@ -34,6 +34,7 @@ async function run(options: CoreOptions, logWriter: Worker): Promise<void> {
     openLog: async ({ logDirectory, logExpected, mark }, self) =>
       joinLogAndState(await openLog({ clock, metrics }, { directory: logDirectory, expected: logExpected }, logWriter), mark, logger, self),
     mainWaitedMs: mainThreadWait(),
+    waitedMs: ownThreadWait(),
     abort: (why) => {
       if (!isEnding) endWithWords(`shoal: the peer cannot go on: ${why}`)
       isEnding = true

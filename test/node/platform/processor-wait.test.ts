@@ -20,6 +20,18 @@ describe('platform / processor wait', function () {
     ok(waitedMs() - before < 450, `${waitedMs() - before}`)
   })
 
+  it('is each thread\'s own: a worker waits for its busy rivals while the main thread sleeps', async () => {
+    const worker = `import { mainThreadWait, ownThreadWait } from '${wait}'
+      const waits = [ownThreadWait(), mainThreadWait()], first = waits.map((waited) => waited()), end = Date.now() + 1500
+      while (Date.now() < end); console.log(JSON.stringify(waits.map((waited, at) => waited() - first[at])))`
+    const main = `import { Worker } from 'node:worker_threads'
+      for (const _ of 'abc') new Worker(new URL('data:text/javascript,' + encodeURIComponent(${JSON.stringify(worker)})))`
+    const child = spawn('taskset', ['-c', '0', process.execPath, '--input-type=module', '-e', main], { stdio: ['ignore', 'pipe', 'inherit'] })
+    const [said] = await Promise.all([text(child.stdout), once(child, 'exit')])
+    const [ownMs = 0, mainMs = 0]: number[] = JSON.parse(said.split('\n')[0] ?? '')
+    ok(ownMs > 500 && mainMs < ownMs / 2, said)
+  })
+
   it('is half of the time for one of two busy threads on one processor, whichever thread asks', async () => {
     // The worker is pinned with the process: it runs and asks, and the main thread waits meanwhile.
     const worker = `import { pathToFileURL } from 'node:url'

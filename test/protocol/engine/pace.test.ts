@@ -5,6 +5,7 @@ import type { Message } from '../../../protocol/message/message.ts'
 import { heartbeatUsualMs, quietTickMs, restlessMs, tickMs } from '../../../protocol/engine/limits.ts'
 import { Pace } from '../../../protocol/engine/pace.ts'
 import type { Ready } from '../../../protocol/engine/types.ts'
+import { TestCluster } from './harness.ts'
 
 const ping: Message = { zone: 'membership', body: { kind: 'ping', sequence: 1, rumours: [] } }
 const append: Message = { zone: 'consensus', body: { kind: 'append', term: 1, previousIndex: 0, previousTerm: 0, commit: 0, round: 1, entries: [] } }
@@ -61,6 +62,19 @@ describe('engine / pace', () => {
     assert.equal(pace.sleeps(10_400, Infinity), tickMs)
     assert.equal(pace.sleeps(10_415, Infinity), tickMs - 15)
     assert.equal(pace.sleeps(10_430, Infinity), 0)
+  })
+
+  it('has a thrifty leader wake within a tick if it has withheld something', () => {
+    const cluster = TestCluster.start(['a', 'b', 'c'])
+    cluster.run(20_000)
+    const leader = cluster.leader()
+    assert.ok(leader !== undefined)
+    const { engine } = leader
+    engine.tick(cluster.nowMs, cluster.nowMs, true)
+    cluster.drain(leader)
+    assert.ok(engine.sleep(cluster.nowMs) > tickMs)
+    cluster.propose(leader.id, { set: 'x' })
+    assert.equal(engine.sleep(cluster.nowMs), tickMs)
   })
 
   it('passes on soon what a leader has committed', () => {

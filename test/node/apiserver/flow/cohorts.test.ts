@@ -1,8 +1,8 @@
 // Requests begin at the end of their turn. They wait for more only if they come in crowds while processors are short.
 import { deepEqual, equal } from 'node:assert/strict'
 import { Cohorts } from '../../../../node/apiserver/flow/cohorts.ts'
-import { shortageOf } from '../../../../node/apiserver/flow/shortage.ts'
-import { acceptedFirstMost, cohortWaitMs, shortageSpanMs } from '../../../../node/apiserver/limits.ts'
+import { shortageOf, shortageSpanMs } from '../../../../node/base/shortage.ts'
+import { acceptedFirstMost, cohortWaitMs, shortageShare } from '../../../../node/apiserver/limits.ts'
 import { endOfTurn } from '../../../../node/platform/turn.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
@@ -13,7 +13,7 @@ async function turns() {
 function world() {
   const clock = new ManualClock()
   let waitedMs = 0
-  const cohorts = new Cohorts(clock, shortageOf(clock, () => waitedMs))
+  const cohorts = new Cohorts(clock, shortageOf(clock, () => waitedMs, shortageShare))
   const begun: string[] = []
   return {
     clock, cohorts, begun,

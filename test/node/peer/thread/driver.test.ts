@@ -52,6 +52,7 @@ function rig(readies: Ready[]) {
   }
   const driver = new Driver({
     engine, log, clock, logger: silentLogger, refusals: new Refusals({ clock, logger: silentLogger, metrics: noMetrics }), soon: queueMicrotask,
+    areProcessorsShort: () => false,
     send: (to, frame) => {
       const message = decodeMessage(cluster, frame)
       events.push(`send ${to} ${message.zone === 'spreading' && message.body.kind === 'digest' ? message.body.applied : '?'}`)
