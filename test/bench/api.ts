@@ -9,31 +9,18 @@ import { rootless } from '../support/cluster.ts'
 import { measureFirst } from './busy.ts'
 import { BenchCluster, secondsUntil } from './cluster.ts'
 import { benchOptions } from './figures.ts'
+import { podOf } from './parts/api-pod.ts'
 import type { ApiOrder } from './parts/api-rounds.ts'
 
 const namespace = 'bench-api'
 const apiPort = 6443
 const accountTimeoutSeconds = 20
 
-/** A Pod as a Deployment makes them; `######` stands for its number. */
-const podOf = (number: string) => ({
-  metadata: { name: `pod-${number}`, namespace, labels: { app: 'bench', turn: 'none' } },
-  spec: {
-    schedulerName: 'nobody',
-    containers: [{
-      name: 'web', image: 'registry.example/web:1.2.3', ports: [{ name: 'http', containerPort: 8080 }],
-      env: [{ name: 'LOG_LEVEL', value: 'info' }, { name: 'NODE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
-      resources: { requests: { cpu: '100m', memory: '64Mi' }, limits: { memory: '128Mi' } },
-      readinessProbe: { httpGet: { path: '/ready', port: 'http' }, periodSeconds: 5 },
-    }],
-  },
-})
-
 /** Makes the namespace and the first Pod, which is refused until the namespace has its service account. */
 async function prepare(client: Client): Promise<void> {
   await client.resource(namespaces).create({ metadata: { name: namespace } })
   const took = await secondsUntil(performance.now(), accountTimeoutSeconds, async () => {
-    await client.resource(pods).create(podOf('000000'))
+    await client.resource(pods).create(podOf(namespace, '000000'))
     return true
   })
   if (Number.isNaN(took)) throw new Error('the first Pod could not be created')
@@ -47,7 +34,7 @@ try {
   await prepare(client)
   const pids = await cluster.local.pids()
   const order: ApiOrder = {
-    options, namespace, pod: { apiVersion: 'v1', kind: 'Pod', ...podOf('######') }, kubeconfig: cluster.local.kubeconfig, folder: cluster.home,
+    options, namespace, pod: podOf(namespace, '######'), isJudged: true, kubeconfig: cluster.local.kubeconfig, folder: cluster.home,
     peers: cluster.local.machines.map(({ name, address }) => ({ host: address, port: apiPort, pid: pids.get(name)?.pid ?? 0 })),
   }
   const user = rootless ? ['-U', '--preserve-credentials'] : []

@@ -1,4 +1,4 @@
-// etcd to compare with: three members of Debian's etcd-server on this machine, on the same disk as the peers beside them,
+// etcd to compare with: members of Debian's etcd-server on this machine, on the same disk as the peers beside them,
 // with fsync as etcd comes, without TLS (Shoal's peers encrypt), and one process that loads them. When etcd is missing it says what to install.
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { accessSync, constants, mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -9,13 +9,12 @@ import type { EtcdLoad } from './etcd-client.ts'
 import { type LoadResult } from './load.ts'
 import { timeUsed } from './parts/processor-time.ts'
 
-const names = ['one', 'two', 'three'] as const
 const startMs = 20_000
 const msPerTick = 10
 
-/** Where etcd is, or undefined. */
-export function findEtcd(path: string): string | undefined {
-  return path.split(delimiter).map((folder) => join(folder, 'etcd')).find((file) => {
+/** Where in the PATH a program is, or undefined. */
+export function findProgram(name: string): string | undefined {
+  return (process.env['PATH'] ?? '').split(delimiter).map((folder) => join(folder, name)).find((file) => {
     try {
       accessSync(file, constants.X_OK)
       return true
@@ -25,7 +24,8 @@ export function findEtcd(path: string): string | undefined {
   })
 }
 
-async function freePorts(count: number): Promise<readonly number[]> {
+/** Ports of the loopback that were free a moment ago. */
+export async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer())
   const ports = await Promise.all(servers.map((server) => new Promise<number>((resolve) => {
     server.listen(0, '127.0.0.1', () => {
@@ -40,19 +40,21 @@ async function freePorts(count: number): Promise<readonly number[]> {
 export class Etcd {
   readonly #root: string
   readonly #members: readonly ChildProcess[]
-  readonly #endpoints: readonly string[]
+  /** Where clients reach each member. */
+  readonly endpoints: readonly string[]
   readonly #client: ChildProcess
 
   private constructor(root: string, members: readonly ChildProcess[], endpoints: readonly string[], client: ChildProcess) {
     this.#root = root
     this.#members = members
-    this.#endpoints = endpoints
+    this.endpoints = endpoints
     this.#client = client
   }
 
-  /** Starts three members and the process that loads them; resolves when they take a write. */
-  static async start(): Promise<Etcd> {
-    const binary = findEtcd(process.env['PATH'] ?? '')
+  /** Starts the members and the process that loads them; resolves when they take a write. */
+  static async start(size = 3): Promise<Etcd> {
+    const names = Array.from({ length: size }, (_, at) => `member-${at}`)
+    const binary = findProgram('etcd')
     if (binary === undefined) throw new Error('etcd is not installed, and there is nothing to compare with: apt-get install etcd-server')
     const root = mkdtempSync(join(tmpdir(), 'shoal-bench-etcd-'))
     const ports = await freePorts(names.length * 2)
@@ -80,7 +82,8 @@ export class Etcd {
 
   /** Clients spread over the members, a different member first each round. */
   load(kind: 'write' | 'read', clients: number, durationMs: number, round: number): Promise<LoadResult> {
-    const endpoints = [...this.#endpoints.slice(round % names.length), ...this.#endpoints.slice(0, round % names.length)]
+    const first = round % this.endpoints.length
+    const endpoints = [...this.endpoints.slice(first), ...this.endpoints.slice(0, first)]
     const load: EtcdLoad = { kind, clients, durationMs, firstClient: 0, endpoints }
     return new Promise((resolve, reject) => {
       const ended = (): void => reject(new Error('the load on etcd ended'))

@@ -24,6 +24,8 @@ export interface ApiOrder {
   readonly namespace: string
   /** A Pod that nobody will run, with `######` for its number. */
   readonly pod: object
+  /** The bounds are Shoal's: what it is compared with has none. */
+  readonly isJudged: boolean
 }
 
 const bounds = { getsPerSecond: 4_800, patchesPerSecond: 900, createP99Ms: 150, listSeconds: 0.5, othersP99Ms: 100, watchP99Ms: 100, deleteSeconds: 4, residentMiB: 400 } as const
@@ -204,8 +206,9 @@ async function watchFigures(watchers: number, perSecond: number): Promise<Figure
   const revision = /"resourceVersion":"(\d+)"/.exec((await askOnce(new Template('GET', `${pods}?limit=1`).bytes)).toString())?.[1] ?? ''
   const request = new Template('GET', `${pods}?watch=1&resourceVersion=${revision}`).bytes
   const latencies = await spread(order.peers, watchers, perSecond, request, false)
-  const object = whole.subarray(whole.indexOf('\r\n\r\n') + 4)
-  const line = `{"type":"MODIFIED","object":${object.toString().trim()}}\n`
+  // Without the head, and without the framing of an answer in chunks.
+  const object = whole.subarray(whole.indexOf('{'), whole.lastIndexOf('}') + 1)
+  const line = `{"type":"MODIFIED","object":${object.toString()}}\n`
   const event = Buffer.from(`${Buffer.byteLength(line).toString(16)}\r\n${line}\r\n`)
   const plain = await besidePlain(patch.bytes.length, whole, (address) => spread([address], watchers, perSecond, request, true), { requestBytes: request.length, event })
   const name = `${watchers} watchers, ${perSecond} changes/s`
@@ -247,6 +250,6 @@ async function figures(): Promise<readonly Figure[]> {
   return [...found, await deletionFigure()]
 }
 
-const found = await figures()
+const found = (await figures()).map((figure) => (order.isJudged ? figure : { name: figure.name, value: figure.value, unit: figure.unit, atLeast: 0 }))
 say(describeLoad())
 process.exitCode = answer(found, order.options, (line) => process.stdout.write(`${line}\n`))

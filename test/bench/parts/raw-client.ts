@@ -95,7 +95,7 @@ export class RawConnection {
       if (end === -1) return
       const head = all.toString('latin1', 0, end)
       this.#status = Number(head.slice(9, 12))
-      const length = head.indexOf(lengthName)
+      const length = head.toLowerCase().indexOf(lengthName)
       if (length === -1) return this.#chunked(all.subarray(end + headEnd.length))
       this.#leftBytes = end + headEnd.length + Number.parseInt(head.slice(length + lengthName.length), 10) - all.length
     }
