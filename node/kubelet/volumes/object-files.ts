@@ -7,7 +7,7 @@ import { failedTo, volumeFailed } from '../errors.ts'
 import { identityOf, specOf } from '../view.ts'
 import { readHeld, writeAtomically } from './atomic-writer.ts'
 import { removeFolder } from './mount-table.ts'
-import { hasPayload, volumePayload } from './payload.ts'
+import { hasPayload, plainPath, volumePayload } from './payload.ts'
 import type { PodVolume, VolumeContext, VolumeKind, VolumeKindDeps } from './types.ts'
 
 /** Makes the kind of config maps, secrets, the downward API and projected volumes. */
@@ -59,7 +59,7 @@ class ObjectFiles implements VolumeKind {
         tokens.set(projection.path, await this.#deps.tokens.token(pod, projection))
       } catch (error) {
         // What lies in the volume from before a restart stays good until it expires.
-        const held = await readHeld(folder, projection.path)
+        const held = await readHeld(folder, plainPath(volume.name, projection.path))
         if (held === undefined) throw volumeFailed.make({ volume: volume.name, reason: `failed to fetch token: ${messageOf(error)}` }, error)
         tokens.set(projection.path, held)
       }

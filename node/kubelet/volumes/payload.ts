@@ -1,5 +1,6 @@
 // The files of config maps, secrets, downward API and projected volumes, as paths with bytes and modes (Kubernetes
 // documentation, Volumes; Projected Volumes). Pure: the objects and tokens are handed in, writing is the atomic writer's.
+import { posix } from 'node:path'
 import type { ConfigMap, Container, DownwardAPIVolumeFile, KeyToPath, Pod, Secret, Volume, VolumeProjection } from '../../objects/generated/core-v1.ts'
 import { volumeFailed } from '../errors.ts'
 import { fieldText, resourceText } from '../spec/downward.ts'
@@ -89,8 +90,20 @@ function ofProjection(pod: Pod, volume: string, source: VolumeProjection, mode: 
 export const hasPayload = (volume: Volume): boolean =>
   volume.configMap !== undefined || volume.secret !== undefined || volume.downwardAPI !== undefined || volume.projected !== undefined
 
-/** The volume's files. Throws volumeFailed for what is missing and not optional. */
-export function volumePayload(pod: Pod, volume: Volume, sources: PayloadSources): Payload {
+/** A path as people write it, such as `./conf//app.yaml`, in its one plain form. Throws volumeFailed if it names no file inside the volume. */
+export function plainPath(volume: string, path: string): string {
+  const plain = posix.normalize(path).replace(/\/$/, '')
+  // Names that begin with two dots are the atomic writer's own.
+  const isInside = !path.startsWith('/') && !path.split('/').includes('..') && plain !== '.' && !plain.startsWith('..')
+  if (!isInside) throw volumeFailed.make({ volume, reason: `invalid path: "${path}" must name a file inside the volume, and must not start with '..'` })
+  return plain
+}
+
+/** The volume's files. Throws volumeFailed for what is missing and not optional, and for paths that are not inside it. */
+export const volumePayload = (pod: Pod, volume: Volume, sources: PayloadSources): Payload =>
+  new Map([...filesAsNamed(pod, volume, sources)].map(([path, file]) => [plainPath(volume.name, path), file]))
+
+function filesAsNamed(pod: Pod, volume: Volume, sources: PayloadSources): Payload {
   const { configMap, secret, downwardAPI, projected, name } = volume
   if (configMap !== undefined) return ofConfigMap(pod, name, configMap.name ?? '', configMap.items, configMap.optional === true, configMap.defaultMode ?? defaultMode, sources)
   if (secret !== undefined) return ofSecret(pod, name, secret.secretName ?? '', secret.items, secret.optional === true, secret.defaultMode ?? defaultMode, sources)

@@ -1,6 +1,7 @@
 // Files of config maps, secrets, downward API and projections: Kubernetes documentation, Volumes and Projected Volumes.
 import { deepEqual, equal, throws } from 'node:assert/strict'
 import type { PodSpec, Volume } from '../../../../node/objects/generated/core-v1.ts'
+import { volumeFailed } from '../../../../node/kubelet/errors.ts'
 import { hasPayload, volumePayload } from '../../../../node/kubelet/volumes/payload.ts'
 import type { PayloadSources } from '../../../../node/kubelet/volumes/payload.ts'
 import { makePod } from '../../../support/pod-fixtures.ts'
@@ -21,6 +22,18 @@ describe('kubelet / volumes / payload', () => {
   })
   it('shows chosen keys under their paths and modes', () => {
     deepEqual(files({ name: 'v', configMap: { name: 'cm', defaultMode: 0o600, items: [{ key: 'a', path: 'x/y' }, { key: 'b', path: 'z', mode: 0o440 }] } }), { 'x/y': 'A 600', z: 'B 440' })
+  })
+  it('takes paths as people write them, in every kind of source', () => {
+    for (const [path, plain] of [['./x', 'x'], ['x//y', 'x/y'], ['x/./y', 'x/y'], ['x/', 'x'], ['.x', '.x']] as const) {
+      deepEqual(files({ name: 'v', configMap: { name: 'cm', items: [{ key: 'a', path }] } }), { [plain]: 'A 644' })
+      deepEqual(Object.keys(files({ name: 'v', downwardAPI: { items: [{ path, fieldRef: { fieldPath: 'metadata.name' } }] } })), [plain])
+      deepEqual(Object.keys(files({ name: 'v', projected: { sources: [{ secret: { name: 'sec', items: [{ key: 'pass', path }] } }] } })), [plain])
+    }
+  })
+  it('fails the volume, and nothing else, for a path that names no file inside it', () => {
+    for (const path of ['.', './', '/x', '../x', 'x/../y', './..data', '']) {
+      throws(() => files({ name: 'v', configMap: { name: 'cm', items: [{ key: 'a', path }] } }), volumeFailed.is, path)
+    }
   })
   it('decodes secrets', () => deepEqual(files({ name: 'v', secret: { secretName: 'sec', defaultMode: 0o400 } }), { pass: 'geheim 400' }))
   it('joins the sources of a projection', () => {
