@@ -1,5 +1,6 @@
 // Security contexts of Pods and containers as the runtime takes them (Kubernetes documentation, Configure a Security
 // Context). A container's own setting wins over its Pod's. Pure.
+import { posix } from 'node:path'
 import type { AppArmorProfile, Container, Pod, SeccompProfile, SELinuxOptions } from '../../objects/generated/core-v1.ts'
 import { containerConfigFailed } from '../errors.ts'
 import type { ContainerConfig, NamespaceOption, RuntimeImage, SandboxConfig, SecurityProfile, SelinuxOptions } from '../runtime/types.ts'
@@ -10,6 +11,8 @@ const maskedPaths = [
   '/proc/sched_debug', '/proc/scsi', '/sys/firmware', '/sys/devices/virtual/powercap',
 ]
 const readonlyPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc/sysrq-trigger']
+/** Where every kubelet looks for profiles of the type `Localhost`, and where operators put them. */
+const seccompDirectory = '/var/lib/kubelet/seccomp'
 
 /** Which namespaces the containers share. */
 export function namespaceOptions(pod: Pod): NamespaceOption {
@@ -24,7 +27,7 @@ export function namespaceOptions(pod: Pod): NamespaceOption {
 function seccomp(profile: SeccompProfile | undefined, privileged: boolean): SecurityProfile {
   if (privileged || profile === undefined || profile.type === 'Unconfined') return { profileType: 'Unconfined' }
   if (profile.type === 'RuntimeDefault') return { profileType: 'RuntimeDefault' }
-  return { profileType: 'Localhost', localhostRef: profile.localhostProfile ?? '' }
+  return { profileType: 'Localhost', localhostRef: posix.resolve(seccompDirectory, profile.localhostProfile ?? '') }
 }
 
 /** The runtime's own profile is what it takes by itself; asked for by name it would fail where the machine has no AppArmor. */

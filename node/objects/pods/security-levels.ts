@@ -79,6 +79,12 @@ const sysctls: Check = (pod) => {
 
 const seccompOf = (context: JsonObject): string => stringIn(context, 'seccompProfile', 'type')
 
+/** Any file of the machine would do, also one that the Pod has written itself. Kubernetes accepts such a path at no level. */
+function isForeignSeccomp(context: JsonObject): boolean {
+  const path = stringIn(context, 'seccompProfile', 'localhostProfile')
+  return path.startsWith('/') || path.split('/').includes('..')
+}
+
 /** Each with a name, in the order of the reference. */
 const baseline: readonly (readonly [string, Check])[] = [
   ['appArmorProfile', ofAll('forbidden AppArmor profile', (context) => stringIn(context, 'appArmorProfile', 'type') === 'Unconfined', 'must not set AppArmor profile type to "Unconfined"')],
@@ -90,6 +96,7 @@ const baseline: readonly (readonly [string, Check])[] = [
   ['procMount', ofContainers('procMount', (container) => !['', 'Default'].includes(stringIn(contextOf(container), 'procMount')), 'must not set securityContext.procMount to "Unmasked"')],
   ['seLinuxOptions', ofAll('seLinuxOptions', isForeignSelinux, 'set forbidden securityContext.seLinuxOptions')],
   ['seccompProfile', ofAll('seccompProfile', (context) => seccompOf(context) === 'Unconfined', 'must not set securityContext.seccompProfile.type to "Unconfined"')],
+  ['seccompFile', ofAll('seccompProfile', isForeignSeccomp, "must set securityContext.seccompProfile.localhostProfile to a relative path without '..'")],
   ['sysctls', sysctls],
 ]
 

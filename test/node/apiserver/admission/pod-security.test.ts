@@ -37,6 +37,16 @@ describe('apiserver / admission / pod security', () => {
     deepEqual(await create('baseline', { containers: [{ name: 'c', image: 'i', ports: [{ containerPort: 80, hostPort: 80 }] }] }), [403, 'pods "p" is forbidden: violates PodSecurity "baseline:latest": hostPort (container "c" uses hostPort 80)'])
   })
 
+  it('refuses a seccomp profile from outside the folder of profiles, where a Pod could have written it', async () => {
+    const using = (localhostProfile: string): JsonObject => ({
+      securityContext: { runAsNonRoot: true, seccompProfile: { type: 'Localhost', localhostProfile } }, containers: [{ name: 'c', image: 'i', securityContext: modest }],
+    })
+    for (const level of ['baseline', 'restricted']) {
+      const statuses = await Promise.all(['profiles/a.json', '/var/lib/kubelet/pods/u/a.json', '../pods/u/a.json'].map(async (path) => (await create(level, using(path)))[0]))
+      deepEqual(statuses, [201, 403, 403])
+    }
+  })
+
   it('takes what keeps to the level', async () => {
     equal((await create('baseline', {}))[0], 201)
     equal((await create('restricted', { securityContext: { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } }, containers: [{ name: 'c', image: 'i', securityContext: modest }] }))[0], 201)

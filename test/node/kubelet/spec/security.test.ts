@@ -56,4 +56,10 @@ describe('kubelet / spec / security', () => {
     equal(namespaceOptions(makePod({ shareProcessNamespace: true })).pid, 'POD')
     equal(sandboxSecurity(makePod({ containers: [named('a', { securityContext: { privileged: true } })] })).privileged, true)
   })
+  it('finds a seccomp profile in the folder in which every kubelet looks', () => {
+    const using = (localhostProfile: string) => makePod({ securityContext: { seccompProfile: { type: 'Localhost', localhostProfile } } })
+    const expected = { profileType: 'Localhost', localhostRef: '/var/lib/kubelet/seccomp/profiles/audit.json' }
+    deepEqual([containerSecurity(using('profiles/audit.json'), named('a'), image).seccomp, sandboxSecurity(using('profiles/audit.json')).seccomp], [expected, expected])
+    deepEqual(sandboxSecurity(using('/etc/audit.json')).seccomp, { ...expected, localhostRef: '/etc/audit.json' })
+  })
 })
