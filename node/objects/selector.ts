@@ -150,7 +150,7 @@ function readValues(reader: TokenReader): Parsed<readonly string[]> {
   }
 }
 
-/** The requirements of a LabelSelector object. Without one (undefined or null) nothing is selected: the answer is undefined. */
+/** The requirements of a LabelSelector object. Without one (undefined or null), or with a malformed one, nothing is selected: the answer is undefined. */
 export function selectorOf(selector: Json | undefined): LabelSelector | undefined {
   if (!isObject(selector)) return undefined
   const requirements: Requirement[] = []
@@ -158,7 +158,9 @@ export function selectorOf(selector: Json | undefined): LabelSelector | undefine
   if (Array.isArray(selector.matchExpressions)) {
     for (const expression of selector.matchExpressions) {
       const requirement = requirementOf(expression)
-      if (requirement !== undefined) requirements.push(requirement)
+      // Left out, it would let the selector choose more than its writer meant.
+      if (requirement === undefined) return undefined
+      requirements.push(requirement)
     }
   }
   return requirements

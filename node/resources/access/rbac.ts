@@ -5,6 +5,7 @@ import { dnsSubdomain, pathSegment } from '../../objects/names.ts'
 import { age, name } from '../cells.ts'
 import { FieldErrors, goStrings, verbatim } from '../field-errors.ts'
 import { createdAt } from '../kind.ts'
+import { validateLabelSelector } from '../label-selectors.ts'
 import type { ClusterRole, Role, RoleBinding, RoleRef, Subject } from '../../objects/generated/rbac-v1.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -88,5 +89,8 @@ export function bindingCells(binding: JsonOf<RoleBinding>, nowMs: number): reado
 export function validateAggregation(errors: FieldErrors, role: JsonOf<ClusterRole>): void {
   if (has(role, 'aggregationRule') && listIn(role, 'aggregationRule', 'clusterRoleSelectors').length === 0) {
     errors.required('aggregationRule.clusterRoleSelectors', 'at least one clusterRoleSelector required if aggregationRule is non-nil')
+  }
+  for (const [at, selector] of objectsIn(role, 'aggregationRule', 'clusterRoleSelectors').entries()) {
+    validateLabelSelector(errors, selector, `aggregationRule.clusterRoleSelectors[${at}]`)
   }
 }

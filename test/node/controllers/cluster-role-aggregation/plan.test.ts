@@ -2,6 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { aggregatedRules } from '../../../../node/controllers/cluster-role-aggregation/plan.ts'
 import type { ClusterRole, PolicyRule } from '../../../../node/objects/generated/rbac-v1.ts'
+import { clusterRoles } from '../../../../node/resources/access/cluster-role.ts'
 import { ControlPlane } from '../../../support/control-plane.ts'
 
 const rule = (resource: string): PolicyRule => ({ apiGroups: [''], resources: [resource], verbs: ['get'] })
@@ -14,6 +15,13 @@ describe('controllers / cluster role aggregation', () => {
   it('takes the rules of all that are chosen, by name and each once', () => {
     const all = [role('b', { view: 'true' }, rule('pods'), rule('nodes')), role('a', { view: 'true' }, rule('nodes')), role('c', {}, rule('secrets'))]
     deepEqual(aggregatedRules(aggregated('view', 'view'), all), [rule('nodes'), rule('pods')])
+  })
+
+  it('a selector with a mistyped operator is refused; if it is stored already it chooses no role, not all', () => {
+    const mistyped = { metadata: { name: 'view' }, aggregationRule: { clusterRoleSelectors: [{ matchExpressions: [{ key: 'view', operator: 'in', values: ['true'] }] }] } }
+    const context = { nowMs: 0, operation: 'create', subresource: '', random: { uid: () => 'u', suffix: () => 'x' } } as const
+    deepEqual(clusterRoles.validate(mistyped, undefined, context).map(({ field }) => field), ['aggregationRule.clusterRoleSelectors[0].matchExpressions[0].operator'])
+    deepEqual(aggregatedRules({ ...mistyped, rules: [rule('secrets')] }, [role('admin', {}, rule('secrets'))]), [])
   })
 
   it('leaves a role alone that has its rules, chooses only itself, or aggregates nothing', () => {
