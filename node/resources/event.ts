@@ -1,6 +1,7 @@
 // Events: what happened to an object. They are stored once, in the form of core/v1; events.k8s.io/v1 shows the same objects
 // with other field names. A missing time or source is no error: old clients write only half of the fields.
 import { numberIn, objectIn, stringIn, valueIn, withFields } from '../objects/access.ts'
+import { pathSegment } from '../objects/names.ts'
 import { timeMs, ageCell } from '../objects/times.ts'
 import { name } from './cells.ts'
 import { defineKind } from './kind.ts'
@@ -40,7 +41,10 @@ function validate(errors: FieldErrors, object: JsonOf<Event>, regarding: EventFi
   const namespace = stringIn(object, 'metadata', 'namespace')
   const about = stringIn(object, regarding, 'namespace')
   // Events about cluster-scoped objects live in the default namespace.
-  const isRight = about === namespace || (about === '' && (namespace === 'default' || namespace === ''))
+  const isOld = timeMs(object.eventTime) === undefined
+  const homes = isOld ? ['', 'default'] : ['', 'default', 'kube-system']
+  // Those of today's recorders may be kept in another namespace than their object.
+  const isRight = about === '' ? homes.includes(namespace) : about === namespace || !isOld
   if (!isRight) errors.invalid(`${regarding}.namespace`, about, 'does not match event.namespace')
 }
 
@@ -89,6 +93,8 @@ export const events = defineKind({
   key: '/v1/events',
   definition: 'io.k8s.api.core.v1.Event',
   createsOnUpdate: true,
+  // Recorders name them after their object, such as `system:controller:job.17f3`.
+  nameRule: pathSegment,
   validate: (errors, object) => validate(errors, object, 'involvedObject'),
   cells: (object, nowMs) => cells(object, nowMs, coreFields),
   selectable: (object) => ({

@@ -7,6 +7,7 @@ import { typedForm } from '../objects/form.ts'
 import { dnsSubdomain } from '../objects/names.ts'
 import { FieldErrors } from './field-errors.ts'
 import { kindTable } from './generated/kind-table.ts'
+import { findingsMost } from './limits.ts'
 import { ownKindTable } from './own-kinds.ts'
 import { prepareNewMetadata, prepareUpdatedMetadata, validateMetadata, validateMetadataUpdate } from './metadata.ts'
 import type { AddressPool } from '../objects/services/address-pool.ts'
@@ -92,7 +93,17 @@ interface Types extends Definitions {
  */
 export function defineKind<Name extends keyof Types>(spec: KindSpec<Types[Name]> & { readonly key: string; readonly definition: Name }): ResourceDefinition
 export function defineKind(spec: KindSpec & { readonly key: string }): ResourceDefinition {
-  return completeKind(rowOf(spec.key), spec)
+  const kind = completeKind(rowOf(spec.key), spec)
+  return { ...kind, validate: ratcheting(kind.validate) }
+}
+
+/** What an earlier release accepted stays writable, down to its last finalizer: an update is refused only for faults that it brings. */
+const ratcheting = (validate: ResourceDefinition['validate']): ResourceDefinition['validate'] => (object, old, context) => {
+  const found = validate(object, old, context)
+  // A full list is cut off, and a new fault might be among those that are left out.
+  if (found.length === 0 || found.length >= findingsMost || old === undefined) return found
+  const stored = validate(old, old, context)
+  return found.filter(({ field, detail }) => !stored.some((known) => known.field === field && known.detail === detail))
 }
 
 /** Completes the declaration of a kind with these names. */

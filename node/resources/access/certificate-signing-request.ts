@@ -4,7 +4,7 @@ import { timestamp } from '../../base/clock.ts'
 import { has, numberIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
 import type { CertificateSigningRequest, CertificateSigningRequestCondition } from '../../objects/generated/certificates-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
-import { dnsSubdomain } from '../../objects/names.ts'
+import { dnsSubdomain, pathSegment } from '../../objects/names.ts'
 import { shortDuration } from '../../objects/times.ts'
 import { age, name, orNone } from '../cells.ts'
 import { verbatim } from '../field-errors.ts'
@@ -99,6 +99,7 @@ export const certificateSigningRequests = defineKind({
   key: 'certificates.k8s.io/v1/certificatesigningrequests',
   definition: 'io.k8s.api.certificates.v1.CertificateSigningRequest',
   subresources: ['approval', 'status'],
+  nameRule: pathSegment,
   prepare,
   validate,
   hasNamespaceLabel: false,

@@ -53,6 +53,11 @@ export function validateContainers(errors: FieldErrors, spec: JsonOf<PodSpec>, p
   }
 }
 
+/** Checks a container that is added to a running Pod, with what all containers have in common. */
+export function validateAddedContainer(errors: FieldErrors, container: JsonOf<Container>, path: string, volumes: PodFacts['volumes']): void {
+  validateContainer(errors, container, path, 'ephemeral', { volumes, isHostNetwork: false, isTemplate: false, graceSeconds: 0 })
+}
+
 function validateName(errors: FieldErrors, container: JsonOf<Container>, path: string, names: Set<string>): void {
   const name = stringIn(container, 'name')
   if (name === '') return
@@ -75,7 +80,7 @@ function validateContainer(errors: FieldErrors, container: JsonOf<Container>, pa
   validateResources(errors, objectIn(container, 'resources'), `${path}.resources`)
   validateContainerSecurity(errors, objectIn(container, 'securityContext'), `${path}.securityContext`)
   if (role === 'init') forbidForInit(errors, container, path)
-  else {
+  else if (role !== 'ephemeral') {
     validateLifecycle(errors, objectIn(container, 'lifecycle'), `${path}.lifecycle`, facts.graceSeconds)
     for (const probe of ['livenessProbe', 'readinessProbe', 'startupProbe'] as const) if (has(container, probe)) validateProbe(errors, objectIn(container, probe), probe, `${path}.${probe}`)
   }
@@ -199,6 +204,8 @@ function validateMounts(errors: FieldErrors, container: JsonOf<Container>, path:
   }
   for (const [at, device] of objectsIn(container, 'volumeDevices').entries()) {
     const source = volumes.get(stringIn(device, 'name'))
+    if (source === undefined) errors.notFound(`${path}.volumeDevices[${at}].name`, stringIn(device, 'name'))
+    if (stringIn(device, 'devicePath') === '') errors.required(`${path}.volumeDevices[${at}].devicePath`)
     if (source !== undefined && source !== 'persistentVolumeClaim' && source !== 'ephemeral') {
       errors.invalid(`${path}.volumeDevices[${at}].name`, stringIn(device, 'name'), 'can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode')
     }
@@ -228,8 +235,8 @@ function validateRecursion(errors: FieldErrors, mount: JsonOf<VolumeMount>, path
 }
 
 const isHugePage = (name: string): boolean => name.startsWith('hugepages-')
-/** Everything but the standard resources must be given whole, and requested as it is limited. */
-const isOvercommitable = (name: string): boolean => standardResources.includes(name)
+/** Resources of other domains than Kubernetes' own must be requested as they are limited. */
+const isOvercommitable = (name: string): boolean => standardResources.includes(name) || name.includes('kubernetes.io/')
 
 /** Amounts under `limits` and `requests`. */
 export function validateResources(errors: FieldErrors, resources: JsonOf<ResourceRequirements>, path: string): void {

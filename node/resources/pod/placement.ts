@@ -2,13 +2,13 @@
 // reference server. Which Node is chosen is the scheduler's work.
 import { has, isEqual, listIn, numberIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
 import { labelValueErrors, qualifiedName } from '../../objects/names.ts'
+import { validateNodeSelector, validateTerm } from '../node-selectors.ts'
 import type { FieldErrors } from '../field-errors.ts'
-import type { NodeAffinity, NodeSelector, NodeSelectorTerm, PodAffinityTerm, PodSpec, PreferredSchedulingTerm, TopologySpreadConstraint } from '../../objects/generated/core-v1.ts'
+import type { NodeAffinity, NodeSelectorTerm, PodAffinityTerm, PodSpec, PreferredSchedulingTerm, TopologySpreadConstraint } from '../../objects/generated/core-v1.ts'
 import type { LabelSelector } from '../../objects/generated/meta-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 
 const effects: readonly string[] = ['NoSchedule', 'PreferNoSchedule', 'NoExecute']
-const nodeOperators: readonly string[] = ['In', 'NotIn', 'Exists', 'DoesNotExist', 'Gt', 'Lt']
 const weightMost = 100
 
 /** Checks a LabelSelector object; handed in, because the kinds that own Pods use it as well. */
@@ -30,36 +30,9 @@ export function validateTolerations(errors: FieldErrors, spec: JsonOf<Pick<PodSp
   }
 }
 
-function validateTerm(errors: FieldErrors, term: JsonOf<NodeSelectorTerm>, path: string): void {
-  for (const [at, expression] of objectsIn(term, 'matchExpressions').entries()) {
-    const own = `${path}.matchExpressions[${at}]`
-    const operator = stringIn(expression, 'operator')
-    const count = stringsIn(expression, 'values').length
-    if ((operator === 'In' || operator === 'NotIn') && count === 0) errors.required(`${own}.values`, "must be specified when `operator` is 'In' or 'NotIn'")
-    if ((operator === 'Exists' || operator === 'DoesNotExist') && count > 0) errors.forbidden(`${own}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")
-    if ((operator === 'Gt' || operator === 'Lt') && count !== 1) errors.required(`${own}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'")
-    if (!nodeOperators.includes(operator)) errors.invalid(`${own}.operator`, operator, 'not a valid selector operator')
-    errors.each(`${own}.key`, stringIn(expression, 'key'), qualifiedName(stringIn(expression, 'key')))
-  }
-  for (const [at, expression] of objectsIn(term, 'matchFields').entries()) {
-    const own = `${path}.matchFields[${at}]`
-    const operator = stringIn(expression, 'operator')
-    if ((operator === 'In' || operator === 'NotIn') && stringsIn(expression, 'values').length !== 1) errors.required(`${own}.values`, "must be only one value when `operator` is 'In' or 'NotIn' for node field selector")
-    if (operator !== 'In' && operator !== 'NotIn') errors.invalid(`${own}.operator`, operator, 'not a valid selector operator')
-    if (stringIn(expression, 'key') !== 'metadata.name') errors.invalid(`${own}.key`, stringIn(expression, 'key'), 'not a valid field selector key')
-  }
-}
-
 function validateWeight(errors: FieldErrors, preference: JsonOf<Pick<PreferredSchedulingTerm, 'weight'>>, path: string): void {
   const weight = numberIn(preference, 'weight') ?? 0
   if (weight < 1 || weight > weightMost) errors.invalid(`${path}.weight`, weight, 'must be in the range 1-100')
-}
-
-/** Checks a selector of Nodes, as Pods and volumes have it. */
-export function validateNodeSelector(errors: FieldErrors, selector: JsonOf<NodeSelector>, path: string): void {
-  const terms = objectsIn(selector, 'nodeSelectorTerms')
-  if (terms.length === 0) errors.required(`${path}.nodeSelectorTerms`, 'must have at least one node selector term')
-  for (const [at, term] of terms.entries()) validateTerm(errors, term, `${path}.nodeSelectorTerms[${at}]`)
 }
 
 function validateNodeAffinity(errors: FieldErrors, affinity: JsonOf<NodeAffinity>, path: string): void {

@@ -1,15 +1,16 @@
 // Pods: containers that run together on one Node. Admission adds the service account's volume, tolerations and priority;
 // the scheduler's binding sets the Node; the kubelet writes the status.
-import { isEqual, isTrue, listIn, mapField, mapItems, numberIn, objectIn, objectsIn, stringIn, withFields } from '../../objects/access.ts'
+import { isEqual, isTrue, listIn, mapField, mapItems, numberIn, objectIn, objectsIn, stringIn, withDefaults, withFields } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
-import { dnsSubdomain } from '../../objects/names.ts'
 import { timestamp } from '../../base/clock.ts'
+import { FieldErrors } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
 import { profileWarnings, withAnnotatedProfiles } from './apparmor.ts'
 import { podCells } from './cells.ts'
+import { validateAddedContainer } from './containers.ts'
 import { podDefaults, qualityOfService } from './defaults.ts'
 import { validatePodSpec, validatePodUpdate } from './validate.ts'
-import type { FieldErrors } from '../field-errors.ts'
+import { validateVolumes } from './volumes.ts'
 import type { Container, EphemeralContainer, Pod, PodAffinityTerm, PodSpec } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -65,7 +66,10 @@ function prepare(pod: JsonOf<Pod>, old: JsonOf<Pod> | undefined, context: Strate
     const spec = withFields(objectIn(old, 'spec'), { ephemeralContainers: objectIn(pod, 'spec').ephemeralContainers })
     return withFields(pod, { spec, status: old.status, metadata: withFields(metadataOf(old), { managedFields: metadataOf(pod).managedFields }) })
   }
-  return context.subresource === 'status' ? pod : withFields(pod, { spec: dropDisabled(objectIn(pod, 'spec')) })
+  if (context.subresource === 'status') return pod
+  // Admission has filled these in, so the file that a client replaces the Pod with does not have them.
+  const { priority, preemptionPolicy } = objectIn(old, 'spec')
+  return withFields(pod, { spec: withDefaults(dropDisabled(objectIn(pod, 'spec')), { priority, preemptionPolicy }) })
 }
 
 function validate(errors: FieldErrors, pod: JsonOf<Pod>, old: JsonOf<Pod> | undefined, subresource: string): void {
@@ -90,7 +94,12 @@ function validateEphemeral(errors: FieldErrors, spec: JsonOf<PodSpec>, before: J
     if (now === undefined) errors.forbidden('spec.ephemeralContainers', `existing ephemeral containers "${stringIn(known, 'name')}" may not be removed\n`)
     else if (!isEqual(now, known)) errors.forbidden('spec.ephemeralContainers', `existing ephemeral containers "${stringIn(known, 'name')}" may not be changed\n`)
   }
-  for (const [at, container] of given.entries()) validateEphemeralContainer(errors, container, `spec.ephemeralContainers[${at}]`, names)
+  // The volumes were judged when the Pod was made.
+  const volumes = validateVolumes(new FieldErrors(), spec, 'spec')
+  for (const [at, container] of given.entries()) {
+    validateAddedContainer(errors, container, `spec.ephemeralContainers[${at}]`, volumes)
+    validateEphemeralContainer(errors, container, `spec.ephemeralContainers[${at}]`, names)
+  }
 }
 
 const forbiddenForEphemeral: readonly (keyof EphemeralContainer)[] = ['lifecycle', 'livenessProbe', 'ports', 'readinessProbe', 'resizePolicy', 'resources', 'restartPolicy', 'startupProbe']
@@ -98,9 +107,6 @@ const forbiddenForEphemeral: readonly (keyof EphemeralContainer)[] = ['lifecycle
 function validateEphemeralContainer(errors: FieldErrors, container: JsonOf<EphemeralContainer>, path: string, names: Set<string>): void {
   const name = stringIn(container, 'name')
   const target = stringIn(container, 'targetContainerName')
-  if (name === '') errors.required(`${path}.name`)
-  else errors.each(`${path}.name`, name, dnsSubdomain(name))
-  if (stringIn(container, 'image') === '') errors.required(`${path}.image`)
   if (target !== '' && !names.has(target)) errors.notFound(`${path}.targetContainerName`, target)
   for (const field of forbiddenForEphemeral) {
     const value = container[field]

@@ -1,9 +1,10 @@
 // What is wrong with the volumes of a Pod, in the words of the reference server. Volume kinds that Shoal does not mount are
 // checked for their form all the same: a Pod that Kubernetes accepts is accepted here.
-import { has, numberIn, objectIn, objectsIn, stringIn, valueIn } from '../../objects/access.ts'
+import { has, numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import { dnsSubdomain, dotlessLabel } from '../../objects/names.ts'
 import { compareQuantities, quantity } from '../../objects/quantity.ts'
+import { validateClaimSpec } from '../storage/persistent-volume-claim.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import type { CSIVolumeSource, ConfigMapVolumeSource, DownwardAPIVolumeSource, EmptyDirVolumeSource, HostPathVolumeSource, NFSVolumeSource, PodSpec, ProjectedVolumeSource, Volume } from '../../objects/generated/core-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -63,8 +64,8 @@ function validateSource(errors: FieldErrors, volume: JsonOf<Volume>, source: key
       return requireText(errors, stringIn(volume, source, 'iqn'), `${path}.iqn`)
     }
     case 'ephemeral': {
-      if (!has(volume, source, 'volumeClaimTemplate')) errors.required(`${path}.volumeClaimTemplate`)
-      return
+      if (!has(volume, source, 'volumeClaimTemplate')) return errors.required(`${path}.volumeClaimTemplate`)
+      return validateClaimSpec(errors, objectIn(objectIn(volume, source), 'volumeClaimTemplate', 'spec'), `${path}.volumeClaimTemplate.spec`)
     }
     default: return
   }
@@ -164,6 +165,7 @@ function validateProjected(errors: FieldErrors, value: JsonOf<ProjectedVolumeSou
     const seconds = numberIn(token, 'expirationSeconds') ?? 0
     if (seconds < tokenLeastSeconds) errors.invalid(`${own}.serviceAccountToken.expirationSeconds`, seconds, 'may not specify a duration less than 10 minutes')
     if (seconds > tokenMostSeconds) errors.invalid(`${own}.serviceAccountToken.expirationSeconds`, seconds, 'may not specify a duration larger than 2^32 seconds')
-    if (valueIn(token, 'path') === undefined || stringIn(token, 'path') === '') errors.required(`${own}.serviceAccountToken.path`)
+    // The reference names the volume here, not the source.
+    validateRelative(errors, stringIn(token, 'path'), `${path}.path`)
   }
 }

@@ -2,6 +2,7 @@
 // of one template never count each other's Pods. Source: Kubernetes concepts, Jobs.
 import { has, isEqual, isTrue, mapField, mapItems, numberIn, objectIn, objectsIn, stringIn, valueIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
+import { dnsLabel } from '../../objects/names.ts'
 import { shortDuration, timeMs } from '../../objects/times.ts'
 import { matchesLabels, selectorOf } from '../../objects/selector.ts'
 import { age, containerCells, name, selectorCell } from '../cells.ts'
@@ -62,6 +63,14 @@ function validateSelector(errors: FieldErrors, job: JsonOf<Job>): void {
   if (has(spec, 'selector') && !isTrue(spec, 'manualSelector') && !isEqual(selector, generated)) {
     errors.invalid('spec.selector', verbatim(goSelector(selector)), '`selector` not auto-generated')
   }
+}
+
+/** The Pods of an Indexed Job have its name and their index as their hostnames. */
+function validateHostnames(errors: FieldErrors, job: JsonOf<Job>): void {
+  const completions = numberIn(job, 'spec', 'completions') ?? 0
+  if (stringIn(job, 'spec', 'completionMode') !== 'Indexed' || completions <= 0) return
+  const longest = `${name(job)}-${completions - 1}`
+  if (dnsLabel(longest).length > 0) errors.invalid('metadata.name', name(job), `will not able to create pod with invalid DNS label: ${longest}`)
 }
 
 function validateSelected(errors: FieldErrors, spec: JsonOf<JobSpec>): void {
@@ -134,6 +143,7 @@ export const jobs = defineKind({
     if (context.subresource === 'status') return
     const spec = objectIn(object, 'spec')
     if (old === undefined) validateSelector(errors, object)
+    validateHostnames(errors, object)
     validateJobSpec(errors, spec, 'spec')
     validateSelected(errors, spec)
     if (old !== undefined) validateUpdate(errors, spec, old)

@@ -1,6 +1,7 @@
 // Disruption budgets: how many Pods of an application may be taken away on purpose at a time.
 // Source: Kubernetes concepts, Disruptions.
 import { has, numberIn, objectIn, stringIn, valueIn } from '../../objects/access.ts'
+import { pathSegment } from '../../objects/names.ts'
 import { age, name } from '../cells.ts'
 import { goIntOrString, verbatim } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
@@ -34,6 +35,7 @@ export const podDisruptionBudgets = defineKind({
   key: 'policy/v1/poddisruptionbudgets',
   definition: 'io.k8s.api.policy.v1.PodDisruptionBudget',
   subresources: ['status'],
+  nameRule: pathSegment,
   hasGeneration: true,
   validate,
   cells: (object, nowMs) => [name(object), boundCell(object, 'minAvailable'), boundCell(object, 'maxUnavailable'), numberIn(object, 'status', 'disruptionsAllowed') ?? 0, age(object, nowMs)],

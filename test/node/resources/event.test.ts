@@ -19,6 +19,14 @@ describe('resources / event', () => {
     assert.deepEqual(newEvents.storedAs?.group, '')
   })
 
+  it('may lie in another namespace than its object if it has the time of the newer version', () => {
+    const isTaken = (namespace: string, about: string, eventTime: string | null): boolean =>
+      events.validate({ metadata: { name: 'x', namespace }, involvedObject: { namespace: about }, eventTime }, undefined, { nowMs: 0, operation: 'create', subresource: '', random: { uid: () => 'u', suffix: () => 'x' } }).length === 0
+    const places = [['n', 'n'], ['n', 'other'], ['default', ''], ['kube-system', ''], ['n', '']] as const
+    assert.deepEqual(places.map(([namespace, about]) => isTaken(namespace, about, null)), [true, false, true, false, false])
+    assert.deepEqual(places.map(([namespace, about]) => isTaken(namespace, about, '2001-01-01T00:00:00.000000Z')), [true, true, true, true, false])
+  })
+
   it('prints the same row in both versions', () => {
     const nowMs = Date.UTC(2001, 0, 1, 0, 1)
     assert.deepEqual(newEvents.cells(fresh, nowMs), events.cells(toStoredEvent(fresh), nowMs))

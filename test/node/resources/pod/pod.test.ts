@@ -23,8 +23,43 @@ describe('resources / pod', () => {
     const wanted: JsonObject = { ...running, spec: { nodeName: 'other', containers: [], ephemeralContainers: [{ name: 'e', image: 'i', targetContainerName: 'c' }] } }
     const prepared = pods.prepare(wanted, running, context)
     assert.deepEqual(prepared.spec, { nodeName: 'n', terminationGracePeriodSeconds: 10, containers: [{ name: 'c', image: 'i' }], ephemeralContainers: [{ name: 'e', image: 'i', targetContainerName: 'c' }] })
-    assert.deepEqual(pods.validate(prepared, running, context), [])
+    assert.deepEqual(pods.validate(pods.defaults(prepared), running, context), [])
     assert.deepEqual(pods.validate({ ...prepared, spec: { ...running, ephemeralContainers: [] } }, prepared, context).map((error) => error.type), ['FieldValueForbidden'])
+  })
+
+  it('checks an ephemeral container as any other', () => {
+    const stored = pods.defaults({ ...running, spec: { ...objectIn(running, 'spec'), volumes: [{ name: 'v', emptyDir: {} }] } })
+    const faults = (container: JsonObject): readonly string[] => {
+      const wanted = pods.defaults({ ...stored, spec: { ...objectIn(stored, 'spec'), ephemeralContainers: [{ name: 'e', image: 'i', ...container }] } })
+      return pods.validate(wanted, stored, context).map(({ field }) => field.replace('spec.ephemeralContainers[0].', ''))
+    }
+    assert.deepEqual(faults({ volumeMounts: [{ name: 'v', mountPath: '/v' }] }), [])
+    assert.deepEqual(faults({ volumeMounts: [{ name: 'w', mountPath: '/v' }] }), ['volumeMounts[0].name'])
+    assert.deepEqual(faults({ volumeMounts: [{ name: 'v', mountPath: '/v', mountPropagation: 'Bidirectional' }] }), ['volumeMounts.mountPropagation'])
+    assert.deepEqual(faults({ env: [{ name: 'A', valueFrom: { fieldRef: { fieldPath: 'spec' } } }] }), ['env[0].valueFrom.fieldRef.fieldPath'])
+    assert.deepEqual(faults({ securityContext: { runAsUser: -1 } }), ['securityContext.runAsUser'])
+  })
+
+  it('refuses volumes and devices that could never be used', () => {
+    const faults = (spec: JsonObject): readonly string[] =>
+      pods.validate(pods.defaults({ metadata: { name: 'p', namespace: 'n' }, spec: { containers: [{ name: 'c', image: 'i' }], ...spec } }), undefined, { ...context, operation: 'create', subresource: '' })
+        .map(({ field, detail }) => `${field}: ${detail}`)
+    const token = (path: string): JsonObject => ({ volumes: [{ name: 'v', projected: { sources: [{ serviceAccountToken: { path } }] } }] })
+    assert.deepEqual(faults(token('a/token')), [])
+    assert.deepEqual(faults(token('../token')), ['spec.volumes[0].projected.path: Invalid value: "../token": must not contain \'..\''])
+    assert.deepEqual(faults(token('/token')), ['spec.volumes[0].projected.path: Invalid value: "/token": must be a relative path'])
+    assert.deepEqual(faults({ volumes: [{ name: 'v', ephemeral: { volumeClaimTemplate: { spec: { accessModes: ['ReadWriteOnce'] } } } }] }), ['spec.volumes[0].ephemeral.volumeClaimTemplate.spec.resources[storage]: Required value'])
+    assert.deepEqual(faults({ containers: [{ name: 'c', image: 'i', volumeDevices: [{ name: 'v', devicePath: '/dev/x' }] }] }), ['spec.containers[0].volumeDevices[0].name: Not found: "v"'])
+    assert.deepEqual(faults({ containers: [{ name: 'c', image: 'i', resources: { requests: { 'kubernetes.io/batch-cpu': '1' } } }] }), [])
+  })
+
+  it('keeps the priority that admission gave if the Pod is replaced by a file without it', () => {
+    const update = { ...context, subresource: '' }
+    const file = pods.defaults({ ...running, metadata: { name: 'p', namespace: 'n', uid: 'u' } })
+    const stored = { ...file, spec: { ...objectIn(file, 'spec'), priority: 0, preemptionPolicy: 'PreemptLowerPriority' } }
+    const replaced = pods.prepare(file, stored, update)
+    assert.deepEqual(replaced.spec, stored.spec)
+    assert.deepEqual(pods.validate(replaced, stored, update), [])
   })
 
   it('takes ports of the Node for a Pod in its network, and writes none into a template', () => {
