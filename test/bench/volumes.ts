@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Client } from '../../node/client/client.ts'
-import { persistentVolumes, pods, statefulSets } from '../../node/client/resource-types.ts'
+import { events, persistentVolumes, pods, statefulSets } from '../../node/client/resource-types.ts'
 import type { PersistentVolumeClaimSpec, Pod, Volume } from '../../node/objects/generated/core-v1.ts'
 import { ClusterStorage, diskClass } from '../support/csi/cluster-storage.ts'
 import { BenchCluster, describeLoad, isServing, secondsUntil } from './cluster.ts'
@@ -95,6 +95,16 @@ async function moves(cluster: BenchCluster, clients: ReadonlyMap<string, Client>
   return spread('machine killed: StatefulSet Ready elsewhere with its data', took, 's', bounds.movedSeconds)
 }
 
+/** Says of each Pod that is not Ready how far it has come, and what it was told last. */
+async function explainWaiting(client: Client, say: Say): Promise<void> {
+  const told = (await client.resource(events).list({ namespace: 'default' })).items
+  const { items } = await client.resource(pods).list({ namespace: 'default', labelSelector: 'app=bench-volumes' })
+  for (const { metadata, spec, status } of items.filter((pod) => !isServing(pod))) {
+    const last = told.findLast(({ involvedObject }) => involvedObject.uid === metadata.uid)
+    say(`${metadata.name} on ${spec?.nodeName ?? 'no peer'}: ${status?.containerStatuses?.[0]?.state?.waiting?.message ?? status?.phase}; ${last?.message ?? 'no event'}`)
+  }
+}
+
 /** One driver call hangs for ever; all other Pods of the peer must get their volumes. */
 async function crowded(client: Client, peer: string, storage: ClusterStorage, count: number, say: Say): Promise<readonly Figure[]> {
   storage.store.order('NodeStageVolume', { kind: 'hang', times: 1 })
@@ -107,6 +117,7 @@ async function crowded(client: Client, peer: string, storage: ClusterStorage, co
     return ready >= count - 1
   }, 500)
   say(`${ready} of ${count} Pods with volumes were Ready on one peer after ${took.toFixed(2)} s, while a driver call for one of them hung`)
+  if (ready < count - 1) await explainWaiting(client, say)
   return [{ name: `of ${count} Pods with volumes on one peer, Ready while one driver call hangs`, value: ready, unit: 'Pods', atLeast: count - 1 }]
 }
 
