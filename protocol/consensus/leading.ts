@@ -24,6 +24,7 @@ export function startLeading(core: RaftCore): void {
     restedMs: heartbeatMs,
     uncommittedBytes,
     thrift: 'off',
+    tickedIndex: core.log.lastIndex,
     transfer: undefined,
   })
   core.appendOwn({ kind: 'noop' })

@@ -25,6 +25,9 @@ export const readHurryMs = 30
  */
 export const askedLatelyMs = 200
 
+/** A leader is thrifty only if so many entries came since its last tick. A lone one shares its append with none, so to hold it saves nothing. */
+export const streamEntries = 2
+
 /** A voter that heard its leader more recently than this grants no vote (Raft thesis, section 4.2.3). */
 export const electionMinMs = 900
 

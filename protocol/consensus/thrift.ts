@@ -2,7 +2,7 @@
 // hear at once that it is committed. The other voters get all of a tick in one append, which costs both sides as much as a single entry.
 // It only delays what the network may delay as well.
 import { leadingOf } from './leading.ts'
-import { askedLatelyMs } from './limits.ts'
+import { askedLatelyMs, streamEntries } from './limits.ts'
 import { majority } from './quorum.ts'
 import type { PeerId } from '../base/ids.ts'
 import type { RaftCore } from './core.ts'
@@ -40,5 +40,7 @@ export function noteAsking(core: RaftCore, peer: PeerId): void {
 export function tickThrift(core: RaftCore, leading: Leading, areProcessorsShort: boolean): void {
   const isOwing = leading.thrift === 'owing' || leading.thrift === 'ticked'
   if (isOwing) core.flushWanted = true
-  leading.thrift = !areProcessorsShort ? 'off' : isOwing ? 'ticked' : 'on'
+  const isStream = core.log.lastIndex - leading.tickedIndex >= streamEntries
+  leading.tickedIndex = core.log.lastIndex
+  leading.thrift = !areProcessorsShort || !isStream ? 'off' : isOwing ? 'ticked' : 'on'
 }

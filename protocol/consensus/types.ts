@@ -90,6 +90,8 @@ export interface Leading {
   uncommittedBytes: number
   /** See thrift.ts. `on`: it may withhold; `owing`: it has; `ticked`: the next flush gives everybody everything. */
   thrift: 'off' | 'on' | 'owing' | 'ticked'
+  /** The last entry at the last tick. */
+  tickedIndex: LogIndex
   /** Who gets the leadership, and until when we wait for it. */
   transfer: { readonly to: PeerId; readonly untilMs: BootMs } | undefined
 }

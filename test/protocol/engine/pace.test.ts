@@ -70,6 +70,9 @@ describe('engine / pace', () => {
     const leader = cluster.leader()
     assert.ok(leader !== undefined)
     const { engine } = leader
+    engine.tick(cluster.nowMs, cluster.nowMs)
+    for (const set of ['v', 'w']) cluster.propose(leader.id, { set })
+    cluster.run(15)
     engine.tick(cluster.nowMs, cluster.nowMs, true)
     cluster.drain(leader)
     assert.ok(engine.sleep(cluster.nowMs) > tickMs)
