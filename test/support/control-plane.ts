@@ -109,6 +109,8 @@ export class ControlPlane {
   readonly takeover = new HandTakeover()
   /** Addresses of machines that run without their daemon. */
   readonly refusing = new Set<string>()
+  /** The machines answer once this has settled. */
+  signOfLife: Promise<void> = Promise.resolve()
   /** The cluster's CA; it may get another one. */
   readonly authority = { certificate: 'PEM' }
   /** How far this peer's wall clock is ahead of what is agreed. */
@@ -123,7 +125,7 @@ export class ControlPlane {
     const { authority } = this
     const shared = {
       transport: () => this.api, clock: this.clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
-      membership: this.membership, takeover: this.takeover, works: this.works, refuses: (address: string) => Promise.resolve(this.refusing.has(address)), freeze: true,
+      membership: this.membership, takeover: this.takeover, works: this.works, refuses: (address: string) => this.signOfLife.then(() => this.refusing.has(address)), freeze: true,
     }
     this.#parts = [createControllers({ ...shared, get rootCa() { return authority.certificate }, agreedTimeMs: () => this.clock.wallMs() - this.clockAheadMs }), createScheduler(shared)]
     for (const part of this.#parts) await part.start()

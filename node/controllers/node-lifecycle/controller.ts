@@ -75,7 +75,7 @@ class NodeLifecycleController implements Controller {
     const byLease = member === undefined ? this.#healthByLease(key, node) : undefined
     const health = member === undefined ? (byLease?.health ?? 'alive') : healthOf(member)
     // Asked at the same time: a machine that is gone takes long not to answer.
-    const [marked, isOutage] = await Promise.all([this.#mark(node, health), member !== undefined && this.#outages.isOutage(member, node)])
+    const [marked, isOutage] = await Promise.all([this.#markWithUniquePods(node, health), member !== undefined && this.#outages.isOutage(member, node)])
     const evictInMs = await this.#treatPods(marked, health, isOutage)
     const waits = [byLease?.againInMs, evictInMs, isOutage ? outageLookMs : undefined].filter((one) => one !== undefined)
     return waits.length === 0 ? settled : { againAfterMs: Math.min(...waits) }
@@ -89,6 +89,23 @@ class NodeLifecycleController implements Controller {
     if (known === undefined || known.renewTime !== renewTime) this.#renewals.set(name, { renewTime, seenMs: nowMs })
     const silentMs = known === undefined || known.renewTime !== renewTime ? 0 : nowMs - known.seenMs
     return silentMs >= heartbeatLimitMs ? { health: 'gone', againInMs: heartbeatLimitMs } : { health: 'alive', againInMs: heartbeatLimitMs - silentMs }
+  }
+
+  /** What must be unique is not ready on a gone node whatever the machine answers, so it does not wait for that answer. */
+  async #markWithUniquePods(node: Node, health: NodeHealth): Promise<Node> {
+    const marked = await this.#mark(node, health)
+    const unique = health === 'gone' ? this.#podsOn(node).filter((pod) => this.#isUnique(pod)) : []
+    await Promise.all(unique.map((pod) => this.#tell(pod, { isGone: true, leaves: false })))
+    return marked
+  }
+
+  /** One that has ended stays, unless it is being deleted: its kubelet, which would have had the last word, is perhaps gone. */
+  #podsOn(node: Node): readonly Pod[] {
+    return this.#pods.cache.byIndex(nodeIndex, node.metadata.name ?? '').filter((pod) => !isPodTerminal(pod) || pod.metadata.deletionTimestamp !== undefined)
+  }
+
+  #isUnique(pod: Pod): boolean {
+    return isUniquePod(pod, (claim) => this.#claims.cache.get(`${pod.metadata.namespace}/${claim}`))
   }
 
   /** Conditions first, then the taints that follow from them; answers the node as it is then. */
@@ -115,23 +132,21 @@ class NodeLifecycleController implements Controller {
 
   /** Answers in how many milliseconds the next Pod must leave, if one must. */
   async #treatPods(node: Node, health: NodeHealth, isOutage: boolean): Promise<number | undefined> {
-    const { name = '' } = node.metadata
     const hasToLeave = (node.spec?.taints ?? []).some((taint) => taint.effect === 'NoExecute')
     if (health === 'alive' && !hasToLeave) return undefined
-    // One that has ended stays, unless it is being deleted: its kubelet, which would have had the last word, is perhaps gone.
-    const all = this.#pods.cache.byIndex(nodeIndex, name).filter((pod) => !isPodTerminal(pod) || pod.metadata.deletionTimestamp !== undefined)
-    const unique = all.filter((pod) => isUniquePod(pod, (claim) => this.#claims.cache.get(`${pod.metadata.namespace}/${claim}`)))
+    const all = this.#podsOn(node)
+    const unique = all.filter((pod) => this.#isUnique(pod))
     // While only the daemon is down all others run on, answer, and wait for it.
-    const pods = isOutage ? unique : all
+    const others = isOutage ? [] : all.filter((pod) => !unique.includes(pod))
     const bootMs = this.#deps.clock.bootMs()
     const brakeMs = brakeUntilMs(this.#membership.members(), bootMs)
     const isHeld = brakeMs !== undefined && brakeMs > bootMs
     // Endpoints first: a Pod that cannot answer must leave every Service before anything else is done about it.
-    if (health === 'gone') await Promise.all(pods.map((pod) => this.#tell(pod, { isGone: true, leaves: !isHeld && !unique.includes(pod) && this.#isDue(pod, node) })))
+    if (health === 'gone') await Promise.all(others.map((pod) => this.#tell(pod, { isGone: true, leaves: !isHeld && this.#isDue(pod, node) })))
     if (isHeld) return brakeMs - bootMs
     // A peer that is back keeps what the brake has left on it, though its kubelet has not reported yet.
     const taints = health === 'gone' ? node.spec?.taints : reachable(node)
-    const leaving = health === 'gone' ? pods.filter((pod) => !unique.includes(pod)) : pods
+    const leaving = health === 'gone' ? others : all
     const waits = await Promise.all([...leaving.map((pod) => this.#leave(pod, taints, health)), ...(health === 'gone' ? [this.#replace(unique, node)] : [])])
     const due = waits.filter((one) => one !== undefined)
     return due.length === 0 ? undefined : Math.min(...due)

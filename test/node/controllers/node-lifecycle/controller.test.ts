@@ -4,7 +4,9 @@ import { deepEqual, equal, ok } from 'node:assert/strict'
 import { fencedPods } from '../../../../node/objects/pods/fence.ts'
 import type { Job } from '../../../../node/objects/generated/batch-v1.ts'
 import type { Node, Pod } from '../../../../node/objects/generated/core-v1.ts'
+import { isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
 import { ControlPlane } from '../../../support/control-plane.ts'
+import { eventually } from '../../../support/eventually.ts'
 import { makeClaim, makeVolume } from '../../../support/volume-fixtures.ts'
 
 const podPath = '/api/v1/namespaces/default/pods/db-0'
@@ -95,6 +97,19 @@ describe('controllers / node lifecycle / controller', () => {
     plane.refusing.clear()
     await wait(1_000)
     equal(web()?.spec?.nodeName, 'n2')
+  })
+
+  it('says that it is not ready before the machine has been given time to answer', async () => {
+    plane.api.change('/api/v1/nodes/n1', (node: Node) => ({ ...node, status: { ...node.status, addresses: [{ type: 'InternalIP', address: '10.0.0.1' }], daemonEndpoints: { kubeletEndpoint: { Port: 10250 } } } }))
+    const answer = Promise.withResolvers<void>()
+    plane.signOfLife = answer.promise
+    plane.membership.set('n1', 'dead')
+    try {
+      await eventually('the Pod to be not ready', () => db()?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'False'), 1_000)
+      deepEqual(plane.pods().filter(isPodReady).map((pod) => pod.metadata.labels?.app), ['web'])
+    } finally {
+      answer.resolve()
+    }
   })
 
   it('does not take away what was claimed while it asked (P24)', async () => {
