@@ -8,7 +8,7 @@ import type { ContainerConfig, Labels, RuntimeMount } from '../runtime/types.ts'
 const recursiveMountsAnnotation = 'shoal.dev/recursive-read-only'
 
 /** Whether the Pod asks for it, so that it matters what the runtime can do. */
-export const wantsRecursion = ({ recursiveReadOnly = 'Disabled' }: VolumeMount): boolean => recursiveReadOnly !== 'Disabled'
+export const wantsRecursion = ({ recursiveReadOnly = '' }: VolumeMount): boolean => recursiveReadOnly !== '' && recursiveReadOnly !== 'Disabled'
 
 /** Whether everything below the mount becomes read-only. Throws containerConfigFailed where it must and cannot. */
 export function isRecursive(mount: VolumeMount, isSupported: boolean): boolean {

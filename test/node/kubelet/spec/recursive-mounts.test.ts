@@ -11,7 +11,7 @@ const refusal = (why: string) => ({ message: `failed to resolve recursive read-o
 describe('kubelet / spec / recursive mounts', () => {
   it('are made where they are asked for and possible', () => {
     const made = (recursiveReadOnly?: string) => [true, false].map((isSupported) => isRecursive(mount({ recursiveReadOnly }), isSupported))
-    deepEqual([made(), made('Disabled'), made('IfPossible')], [[false, false], [false, false], [true, false]])
+    deepEqual([made(), made(''), made('Disabled'), made('IfPossible')], [[false, false], [false, false], [false, false], [true, false]])
     equal(isRecursive(mount({ recursiveReadOnly: 'Enabled', mountPropagation: 'None' }), true), true)
   })
 
