@@ -14,6 +14,8 @@ export class Attempts {
   readonly #waiting = new Map<string, Waiting>()
   readonly #retryAtMs = new Map<string, number>()
   readonly #failures = new Map<string, number>()
+  /** Something was mended during this pass: an attempt that is under way may fail for what is over already. */
+  #isMended = false
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -46,13 +48,19 @@ export class Attempts {
   postponed(step: string, waiting: Waiting, retryAtMs: number): boolean {
     const isNew = this.#waiting.get(step)?.message !== waiting.message
     this.#waiting.set(step, waiting)
-    this.#retryAtMs.set(step, retryAtMs)
+    if (!this.#isMended) this.#retryAtMs.set(step, retryAtMs)
     return isNew
   }
 
   /** What failed may have been mended: nothing waits out its time. */
   retryNow(): void {
     this.#retryAtMs.clear()
+    this.#isMended = true
+  }
+
+  /** A pass begins, whose attempts meet all that was mended before. */
+  beginPass(): void {
+    this.#isMended = false
   }
 
   /** When steps of this plan are tried again. What is planned no more, as in a Pod that has ended, is not waited for. */

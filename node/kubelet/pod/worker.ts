@@ -233,6 +233,7 @@ export class PodWorker {
 
   async #pass(): Promise<void> {
     this.#planned = undefined
+    this.#attempts.beginPass()
     const held = await this.#deps.guard.held(this.#pod)
     if (this.#gone || this.#pod.metadata.deletionTimestamp !== undefined) {
       this.#busy = true

@@ -22,6 +22,16 @@ describe('kubelet / pod / attempts', () => {
     clock.advance(500)
     equal(attempts.isHeldBack('main'), false)
   })
+  it('does not wait after an attempt that began before something was mended, but after the next one', () => {
+    const attempts = new Attempts(new ManualClock())
+    attempts.beginPass()
+    attempts.retryNow()
+    attempts.failed('main', why, undefined)
+    deepEqual([attempts.isHeldBack('main'), attempts.waiting.get('main')], [false, why])
+    attempts.beginPass()
+    attempts.failed('main', why, undefined)
+    equal(attempts.isHeldBack('main'), true)
+  })
   it('says whether a reason is news', () => {
     const attempts = new Attempts(new ManualClock())
     deepEqual(['full', 'full', 'empty'].map((message) => attempts.postponed('', { ...why, message }, 1)), [true, false, true])
