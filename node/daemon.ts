@@ -34,6 +34,7 @@ import { systemClock } from './platform/clock.ts'
 import { adaptHeapGrowth } from './platform/heap-growth.ts'
 import { keepShells } from './platform/processes.ts'
 import { settle } from './platform/settling.ts'
+import { deferTurbofan } from './platform/compiler/tiering.ts'
 import { trimAllocator } from './platform/allocator/trimming.ts'
 import { stateDamaged } from './store/errors.ts'
 import { Journal } from './store/journal/journal.ts'
@@ -292,8 +293,8 @@ class Daemon {
     const { runWorks } = await import('./daemon/works.ts')
     await runWorks(deps, api, this.#options.apiPort, objects)
     settle(trim)
-    const growth = adaptHeapGrowth(clock)
-    this.#running.push({ start: () => Promise.resolve(), stop: () => Promise.resolve(growth.cancel()) })
+    const tuning = [adaptHeapGrowth(clock), deferTurbofan(clock)]
+    for (const timer of tuning) this.#running.push({ start: () => Promise.resolve(), stop: () => Promise.resolve(timer.cancel()) })
     peer.loaded()
   }
 

@@ -4,7 +4,7 @@
 import { type EventLoopUtilization, performance } from 'node:perf_hooks'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { type Clock, every, type Timer } from '../base/clock.ts'
-import { collectGarbage, largeHeapBytes } from './settling.ts'
+import { collectAfterBurst, largeHeapBytes } from './settling.ts'
 
 const largePercent = 30
 /** What a busy thread's heap may grow by. With a third of it a write took a tenth more processor time, and a peer with 10,000 Pods 20 MiB less. */
@@ -47,13 +47,17 @@ export function adaptHeapGrowth(clock: Clock): Timer {
   let before: EventLoopUtilization = performance.eventLoopUtilization()
   let looks = 0
   let percent = 0
+  let isCollecting = false
   return every(clock, lookEveryMs, () => {
     const burst = bursts.look(performance.eventLoopUtilization(before).utilization)
     // With a flag that is not as usual, V8 refuses the compiled code that a start loads and keeps.
     const wanted = ++looks < looksOfWork ? 0 : heapGrowth(getHeapStatistics().used_heap_size, burst === 'on')
     if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`)
     percent = wanted
-    if (burst === 'over') collectGarbage()
+    if (burst === 'over' && !isCollecting) {
+      isCollecting = true
+      collectAfterBurst(() => { isCollecting = false })
+    }
     before = performance.eventLoopUtilization()
   })
 }

@@ -7,7 +7,7 @@ import { threadsWait } from './kernel/run-queue.ts'
 import { keepCompiledCode } from './linked/kept-code.ts'
 
 /** By then it has run what a start runs. Later: a daemon that is killed so soon comes back more slowly. */
-const keepAfterMs = 4_000
+export const keepAfterMs = 4_000
 
 /** By then a peer has served its first requests, and has the state. Sooner: more garbage comes after it; later: memory is missed for longer. */
 const settledAfterMs = 30_000
@@ -24,27 +24,53 @@ const lookMs = 5_000
 /** Whether a pause would be noticed, by the share of the last seconds that this thread has worked, and all threads of the process. */
 export const isAtWork = (threadShare: number, processShare: number): boolean => threadShare > restfulShare || processShare > restfulProcessShare
 
+/** So many looks without work are a rest, and no pause between two bursts. Collecting also drops compiled code that the next burst needs. */
+const restLooks = 4
+/** A process that takes more has clients, though few: fifty writes a second take a tenth of a processor. */
+const idleProcessShare = 0.05
+/** A daemon that always has a little to do gives its memory back after so many looks. */
+const patienceLooks = 60
+
+/** Tells when a thread may stand still to give memory back. */
+export class Calm {
+  #looks: number
+
+  /** `looks`: for how many it is known to have been calm. */
+  constructor(looks = 0) {
+    this.#looks = looks
+  }
+
+  /** Whether now is the time, by the shares since the last look. */
+  look(threadShare: number, processShare: number): boolean {
+    this.#looks = isAtWork(threadShare, processShare) ? 0 : this.#looks + 1
+    return this.#looks >= (processShare > idleProcessShare ? patienceLooks : restLooks)
+  }
+}
+
 /** From here on a heap has many objects that stay. */
 export const largeHeapBytes = 100 * 1024 * 1024
 
 /** Call once, when the thread has what it runs. `collected` is called when it has given its memory back. */
 export function settle(collected?: () => void): void {
   setTimeout(keepCompiledCode, keepAfterMs).unref()
-  lookAfter(settledAfterMs - lookMs, collected)
+  setTimeout(() => collectIf(new Calm(), collected), settledAfterMs - restLooks * lookMs).unref()
 }
 
-function lookAfter(waitMs: number, collected: (() => void) | undefined): void {
+/** Gives back what a burst has left that ended some time ago, as soon as nobody would notice. */
+export function collectAfterBurst(collected: () => void): void {
+  collectIf(new Calm(restLooks), collected)
+}
+
+function collectIf(calm: Calm, collected: (() => void) | undefined): void {
+  const before = performance.eventLoopUtilization()
+  const usedBefore = process.cpuUsage()
   setTimeout(() => {
-    const before = performance.eventLoopUtilization()
-    const usedBefore = process.cpuUsage()
-    setTimeout(() => {
-      const { user, system } = process.cpuUsage(usedBefore)
-      // Peers of one machine come to rest together. If all collected at once, the leader would be silent for long enough to be replaced.
-      if (isAtWork(performance.eventLoopUtilization(before).utilization, (user + system) / 1000 / lookMs) || threadsWait()) return lookAfter(0, collected)
-      collectGarbage()
-      collected?.()
-    }, lookMs).unref()
-  }, waitMs).unref()
+    const { user, system } = process.cpuUsage(usedBefore)
+    // Peers of one machine come to rest together. If all collected at once, the leader would be silent for long enough to be replaced.
+    if (!calm.look(performance.eventLoopUtilization(before).utilization, (user + system) / 1000 / lookMs) || threadsWait()) return collectIf(calm, collected)
+    collectGarbage()
+    collected?.()
+  }, lookMs).unref()
 }
 
 /**
