@@ -82,3 +82,6 @@ export const journalFileBytes = 2 * 1024 * 1024
 
 /** Changes that wait for a disk that fails or is full. Beyond it they are lost to the journal, which says so. */
 export const journalPendingBytes = 16 * 1024 * 1024
+
+/** Folders of keys for which the store remembers who watches them. With one more it forgets all, and looks again. */
+export const watchedFoldersKept = 256

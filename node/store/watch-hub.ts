@@ -5,7 +5,7 @@ import { assert } from '../../protocol/base/assert.ts'
 import { behind, storeClosed } from './errors.ts'
 import { keyOf } from './history.ts'
 import { watchesBehindCounter, watchesGauge } from './metrics.ts'
-import { watchProgressMs, watchQueueEvents } from './limits.ts'
+import { watchedFoldersKept, watchProgressMs, watchQueueEvents } from './limits.ts'
 import type { Clock, Timer } from '../base/clock.ts'
 import type { Metrics } from '../base/metrics.ts'
 import type { RowEvent } from '../../protocol/state/rows.ts'
@@ -22,6 +22,8 @@ export class WatchHub {
   readonly #open
   readonly #behind
   readonly #byPrefix = new Map<string, Set<Watch>>()
+  /** By folder. It may name prefixes that nobody watches any more. */
+  readonly #near = new Map<string, readonly string[]>()
   #count = 0
   #revision = 0
   /** What happened up to here, history has forgotten. */
@@ -38,6 +40,7 @@ export class WatchHub {
   open(prefix: string, missed: readonly WatchBatch[], revision: number): StateWatch {
     const watch = new Watch(prefix, missed, revision, () => this.#remove(watch))
     const group = this.#byPrefix.get(prefix) ?? new Set()
+    if (group.size === 0) this.#near.clear()
     this.#byPrefix.set(prefix, group.add(watch))
     this.#open.set({}, ++this.#count)
     return watch
@@ -48,13 +51,28 @@ export class WatchHub {
     this.#revision = revision
     this.#forgotten = oldest
     if (this.#count === 0) return
-    if (events.length > 0) {
-      // Of a hundred prefixes a write concerns one or two.
-      const keys = events.map(keyOf)
-      const concerns = (prefix: string): boolean => keys.some((key) => key.startsWith(prefix))
-      for (const prefix of this.#byPrefix.keys()) if (concerns(prefix)) this.#publishUnder(prefix, events, revision)
-    }
+    for (const prefix of this.#concerned(events)) this.#publishUnder(prefix, events, revision)
     this.#progress ??= this.#clock.after(watchProgressMs, () => this.#tellProgress())
+  }
+
+  /** Of a hundred prefixes a write concerns one or two, and the next write is mostly in the same folder. */
+  #concerned(events: readonly RowEvent[]): Iterable<string> {
+    const concerned = new Set<string>()
+    for (const event of events) {
+      const key = keyOf(event)
+      for (const prefix of this.#prefixesNear(key.slice(0, key.lastIndexOf('/') + 1))) if (key.startsWith(prefix)) concerned.add(prefix)
+    }
+    return concerned
+  }
+
+  /** The prefixes that a key in this folder may have. */
+  #prefixesNear(folder: string): readonly string[] {
+    const known = this.#near.get(folder)
+    if (known !== undefined) return known
+    const near = [...this.#byPrefix.keys()].filter((prefix) => folder.startsWith(prefix) || prefix.startsWith(folder))
+    if (this.#near.size >= watchedFoldersKept) this.#near.clear()
+    this.#near.set(folder, near)
+    return near
   }
 
   #publishUnder(prefix: string, events: readonly RowEvent[], revision: number): void {

@@ -2,22 +2,22 @@
 // A selector turns an object that begins to match into ADDED and one that ceases to into DELETED. A watcher that falls
 // behind, or asks for what history has forgotten, is told so by an ERROR event and never fed silence.
 // Source: Kubernetes API concepts, "Efficient detection of changes" and "Watch bookmarks"; KEP-3157 (initial events).
-import { afterAbout, type Clock, type Timer } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ApiError } from '../../client/errors.ts'
 import { exactValue } from '../../objects/selector.ts'
 import type { FieldRequirement } from '../../objects/selector.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import { behind, expired as storeExpired } from '../../store/errors.ts'
-import type { StateWatch, StoredValue, StoreEvent, WatchBatch } from '../../store/types.ts'
+import type { StateWatch, StoredValue, StoreEvent } from '../../store/types.ts'
 import type { Answer, Call, WatchFrame } from '../call.ts'
 import { definitionKey } from '../kinds.ts'
 import { ready } from './conversions.ts'
-import { bookmarkIntervalMs, lastBookmarkMs, watchLifeMs } from '../limits.ts'
+import { watchLifeMs } from '../limits.ts'
 import { readListOptions, selectsAll, storedSelector } from './list-options.ts'
 import type { ListOptions } from './list-options.ts'
 import type { Rest } from '../rest.ts'
 import { badRequest, expired, internalError } from '../status.ts'
+import { type Bookmarks, Wakes } from './wakes.ts'
 
 /** Starts a watch. Mistakes in the options are thrown; what goes wrong later comes as an ERROR frame. */
 export function watchObjects(deps: Rest, call: Call, definition: ResourceDefinition, namespace: string, name = ''): Answer {
@@ -37,15 +37,11 @@ function fieldsOf({ selection: { fields } }: ListOptions, name: string): readonl
   return fields
 }
 
-type Bookmarks = 'none' | 'last' | 'regular'
-
 /** A bookmark tells where to go on. The hundred watches of the daemon itself cannot be cut off, so the one before their end is enough. */
 function bookmarksOf(call: Call, { bookmarks }: ListOptions): Bookmarks {
   if (!bookmarks) return 'none'
   return call.isInProcess === true ? 'last' : 'regular'
 }
-
-type Wake = { readonly kind: 'batch'; readonly batch: WatchBatch } | { readonly kind: 'bookmark' } | { readonly kind: 'end' }
 
 class Watcher {
   readonly #deps: Rest
@@ -67,20 +63,34 @@ class Watcher {
     this.#converts = !selectsAll(options.selection) && definition.storedAs?.conversion !== undefined
   }
 
+  /** One generator for all changes: each that a frame passes costs more than the rest of what is done for it. */
   async *frames(signal: AbortSignal): AsyncGenerator<WatchFrame> {
+    let wakes: Wakes | undefined
+    let definitions: StateWatch | undefined
     try {
       await this.#begin(signal)
-      const from = this.#startRevision()
-      if (this.#givesInitial()) yield* this.#initial(from)
-      const watch = this.#deps.storage.store.watch(this.#prefix, from)
-      try {
-        yield* this.#follow(watch, from, signal)
-      } finally {
-        watch.close()
+      let reached = this.#startRevision()
+      if (this.#givesInitial()) yield* this.#initial(reached)
+      wakes = new Wakes(this.#deps.clock, this.#deps.storage.store.watch(this.#prefix, reached), { lifeMs: this.#lifeMs(), bookmarks: this.#bookmarks, signal })
+      definitions = this.#untilUnserved(wakes.end)
+      for (let wake = await wakes.next(); wake !== 'end'; wake = await wakes.next()) {
+        if (wake === 'bookmark') {
+          yield { kind: 'bookmark', revision: reached, initialEnd: false }
+          continue
+        }
+        for (const event of wake.events) {
+          if (this.#converts) await ready(this.#deps, this.#definition, [...event.previous === undefined ? [] : [event.previous], ...event.kind === 'put' ? [event.value] : []])
+          const frame = this.#frame(event)
+          if (frame !== undefined) yield frame
+        }
+        reached = Math.max(reached, wake.revision)
       }
     } catch (error) {
-      if (signal.aborted) return
-      yield { kind: 'error', status: this.#explain(error).status }
+      wakes?.end()
+      if (!signal.aborted) yield { kind: 'error', status: this.#explain(error).status }
+    } finally {
+      wakes?.end()
+      definitions?.close()
     }
   }
 
@@ -118,37 +128,6 @@ class Watcher {
       yield { kind: 'object', type: 'ADDED', bytes: stored.value, revision: stored.revision }
     }
     if (this.#options.sendInitialEvents === true && this.#options.bookmarks) yield { kind: 'bookmark', revision, initialEnd: true }
-  }
-
-  async *#follow(watch: StateWatch, from: number, signal: AbortSignal): AsyncGenerator<WatchFrame> {
-    const end = new AbortController()
-    const definitions = this.#untilUnserved(() => end.abort())
-    const alarm = new Alarm(this.#deps.clock, this.#lifeMs(), this.#bookmarks, AbortSignal.any([signal, end.signal]))
-    let reached = from
-    let pending: Promise<Wake> | undefined
-    try {
-      for (;;) {
-        pending ??= watch.next().then((batch) => ({ kind: 'batch', batch }))
-        const wake = await Promise.race([pending, alarm.next()])
-        if (wake.kind === 'end') return
-        if (wake.kind === 'bookmark') {
-          yield { kind: 'bookmark', revision: reached, initialEnd: false }
-          continue
-        }
-        pending = undefined
-        for (const event of wake.batch.events) {
-          if (this.#converts) await ready(this.#deps, this.#definition, [...event.previous === undefined ? [] : [event.previous], ...event.kind === 'put' ? [event.value] : []])
-          const frame = this.#frame(event)
-          if (frame !== undefined) yield frame
-        }
-        reached = Math.max(reached, wake.batch.revision)
-      }
-    } finally {
-      alarm.cancel()
-      definitions?.close()
-      // Closing the watch rejects the call that is under way; nobody waits for it any more.
-      pending?.catch(() => undefined)
-    }
   }
 
   /** A watch of a custom resource ends with its definition, so that its client learns that there is nothing more to come. */
@@ -190,67 +169,5 @@ class Watcher {
     if (storeExpired.is(error)) return expired(`too old resource version: ${this.#options.resourceVersion ?? 0} (${error.details.oldest})`)
     if (behind.is(error)) return expired(`too old resource version: ${this.#options.resourceVersion ?? 0} (${this.#deps.storage.store.oldestRevision()})`)
     return internalError(messageOf(error))
-  }
-}
-
-/** When a watch gets its next bookmark and when it ends. */
-class Alarm {
-  #wake: (wake: Wake) => void = () => undefined
-  #fired: Wake | undefined
-  readonly #timers = new Set<Timer>()
-  readonly #signal: AbortSignal
-  readonly #clock: Clock
-  readonly #onAbort = (): void => {
-    // Who gave the watch up may never ask for its next event.
-    this.cancel()
-    this.#fire({ kind: 'end' })
-  }
-
-  constructor(clock: Clock, lifeMs: number, bookmarks: Bookmarks, signal: AbortSignal) {
-    this.#clock = clock
-    this.#signal = signal
-    this.#timers.add(clock.after(lifeMs, () => this.#fire({ kind: 'end' })))
-    if (bookmarks !== 'none' && lifeMs > lastBookmarkMs) this.#timers.add(clock.after(lifeMs - lastBookmarkMs, () => this.#fire({ kind: 'bookmark' })))
-    if (bookmarks === 'regular') this.#repeat()
-    signal.addEventListener('abort', this.#onAbort)
-    if (signal.aborted) this.#onAbort()
-  }
-
-  /** Resolves when something is due; calls after the end answer the end. */
-  next(): Promise<Wake> {
-    const fired = this.#fired
-    if (fired !== undefined) {
-      if (fired.kind !== 'end') this.#fired = undefined
-      return Promise.resolve(fired)
-    }
-    return new Promise((resolve) => {
-      this.#wake = (wake) => {
-        this.#wake = () => undefined
-        if (wake.kind !== 'end') this.#fired = undefined
-        resolve(wake)
-      }
-    })
-  }
-
-  cancel(): void {
-    for (const timer of this.#timers) timer.cancel()
-    this.#timers.clear()
-    this.#signal.removeEventListener('abort', this.#onAbort)
-  }
-
-  #repeat(): void {
-    // Many watches need not wake the daemon one by one.
-    const timer = afterAbout(this.#clock, bookmarkIntervalMs, () => {
-      this.#timers.delete(timer)
-      this.#fire({ kind: 'bookmark' })
-      this.#repeat()
-    })
-    this.#timers.add(timer)
-  }
-
-  #fire(wake: Wake): void {
-    if (this.#fired?.kind === 'end') return
-    this.#fired = wake
-    this.#wake(wake)
   }
 }
