@@ -4,9 +4,9 @@
 import type { AgreedState, NoAgreement } from '../base/agreed-state.ts'
 import type { Clock } from '../base/clock.ts'
 import { ShoalError } from '../base/errors.ts'
-import { decodeObject, isObject, metadataOf } from '../objects/encoding.ts'
+import { decodeObject, isObject, metadataOf, shownObject } from '../objects/encoding.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
-import { withSharedOwners } from '../objects/shared-owners.ts'
+import { parseWithKnownOwners, withSharedOwners } from '../objects/shared-owners.ts'
 import { objectWithPartsOf } from '../objects/shared-parts.ts'
 import { endOfTurn } from '../platform/turn.ts'
 import { storedVersionOf, withoutStoredVersion } from '../resources/custom/stored-version.ts'
@@ -30,6 +30,16 @@ export interface StorageDeps {
 /** The version that serves a kind, as objects name it. */
 export function apiVersionOf(definition: { readonly group: string; readonly version: string }): string {
   return definition.group === '' ? definition.version : `${definition.group}/${definition.version}`
+}
+
+const prefixes = new WeakMap<ResourceDefinition, string>()
+
+/** Made once: a text that is put together anew must be copied and hashed before anything is found by it. */
+function prefixOf(definition: ResourceDefinition): string {
+  const { group, resource } = definition.storedAs ?? definition
+  let prefix = prefixes.get(definition)
+  if (prefix === undefined) prefixes.set(definition, prefix = `/registry/${group === '' ? 'core' : group}/${resource}/`)
+  return prefix
 }
 
 /** The object is stored in a version that a webhook has to convert first (conversions.ts). */
@@ -73,8 +83,7 @@ export class Storage {
 
   /** `/registry/<group>/<resource>/`, with the namespace when one is given. */
   prefix(definition: ResourceDefinition, namespace: string): string {
-    const names = definition.storedAs ?? definition
-    const base = `/registry/${names.group === '' ? 'core' : names.group}/${names.resource}/`
+    const base = prefixOf(definition)
     return namespace === '' || !definition.namespaced ? base : `${base}${encodeURIComponent(namespace)}/`
   }
 
@@ -107,7 +116,7 @@ export class Storage {
     if (this.needsConversion(definition, stored)) throw new ConversionNeeded(definition, stored)
     const type = { apiVersion: apiVersionOf(definition), kind: definition.kind }
     const converted = this.#converted.get(stored.value)?.get(definition)
-    const decoded = converted === undefined ? decodeObject(stored.value, type, stored.revision) : { ...converted, metadata: { ...metadataOf(converted), resourceVersion: String(stored.revision) } }
+    const decoded = converted === undefined ? shownObject(parseWithKnownOwners(stored.value), type, stored.revision) : { ...converted, metadata: { ...metadataOf(converted), resourceVersion: String(stored.revision) } }
     const shown = withSharedOwners(definition.storedAs === undefined ? decoded : definition.storedAs.fromStored(decoded), deepFreeze)
     return deepFreeze(before === undefined ? shown : objectWithPartsOf(before, shown))
   }

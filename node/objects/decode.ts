@@ -84,10 +84,10 @@ export function strictDecodingProblems(duplicates: readonly string[], unknown: r
 const join = (path: string, name: string): string => (path === '' ? name : `${path}.${name}`)
 
 function decodeStruct(body: JsonObject, known: Json | undefined, definition: Definition, place: Place | undefined, findings: Findings): JsonObject {
-  const { inOrder, byName } = layoutOf(definition)
-  const given: (Json | undefined)[] = inOrder.map(() => undefined)
+  const { inOrder, byName, absents } = layoutOf(definition)
+  const values = absents.slice()
   const before = isObject(known) ? known : undefined
-  for (const name of Object.keys(body)) {
+  for (const name in body) {
     const found = byName.get(name)
     if (found === undefined) {
       // `null` of an unknown name is an unknown field as well.
@@ -96,13 +96,13 @@ function decodeStruct(body: JsonObject, known: Json | undefined, definition: Def
     }
     const value = body[name]
     const old = before?.[name]
-    given[found.at] = value === undefined || (value !== null && value === old) ? value : decodeValue(value, old, found.field.type, { above: place, name, struct: definition }, findings)
+    const own = value === undefined || (value !== null && value === old) ? value : decodeValue(value, old, found.field.type, { above: place, name, struct: definition }, findings)
+    if (own !== undefined) values[found.at] = completeField(own, definition, found.field)
   }
   const object: { [name: string]: Json } = {}
-  for (const { field, absent, at } of inOrder) {
-    const own = given[at]
-    const value = own === undefined ? absent : completeField(own, definition, field)
-    if (value !== undefined) object[field.name] = value
+  for (let at = 0; at < values.length; at++) {
+    const value = values[at]
+    if (value !== undefined) object[inOrder[at]?.field.name ?? ''] = value
   }
   return object
 }
@@ -117,6 +117,8 @@ interface OrderedField {
 interface Layout {
   readonly inOrder: readonly OrderedField[]
   readonly byName: ReadonlyMap<string, OrderedField>
+  /** The values of an object of which nothing was given, in that order. */
+  readonly absents: readonly (Json | undefined)[]
 }
 
 const layouts = new WeakMap<Definition, Layout>()
@@ -129,7 +131,7 @@ function layoutOf(definition: Definition): Layout {
   const rank = (field: FieldFacts): number => (definition.fields.has('metadata') && first.includes(field.name) ? first.indexOf(field.name) : first.length)
   const inOrder = [...definition.fields.values()].sort((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1))
     .map((field, at): OrderedField => ({ field, at, absent: completeField(undefined, definition, field) }))
-  const layout = { inOrder, byName: new Map(inOrder.map((one) => [one.field.name, one])) }
+  const layout = { inOrder, byName: new Map(inOrder.map((one) => [one.field.name, one])), absents: inOrder.map(({ absent }) => absent) }
   layouts.set(definition, layout)
   return layout
 }

@@ -36,14 +36,21 @@ export function encodeObject(object: JsonObject): Uint8Array {
 
 /** The object of stored bytes, at its revision, with its type unless `type` is undefined (items of typed lists). */
 export function decodeObject(bytes: Uint8Array, type: TypeMeta | undefined, revision: number): JsonObject {
-  const { metadata, ...rest } = parseStored(bytes)
-  assert(isObject(metadata), 'a stored object has metadata')
-  const versioned = { ...metadata, resourceVersion: String(revision) }
-  return type === undefined ? { metadata: versioned, ...rest } : { kind: type.kind, apiVersion: type.apiVersion, metadata: versioned, ...rest }
+  return shownObject(parseStored(decoder.decode(bytes)), type, revision)
 }
 
-function parseStored(bytes: Uint8Array): JsonObject {
-  const value: Json = JSON.parse(decoder.decode(bytes))
+/** The same of what is parsed already. */
+export function shownObject(stored: JsonObject, type: TypeMeta | undefined, revision: number): JsonObject {
+  const { metadata } = stored
+  assert(isObject(metadata), 'a stored object has metadata')
+  const shown: { [name: string]: Json | undefined } = type === undefined ? { ...stored } : { kind: type.kind, apiVersion: type.apiVersion, ...stored }
+  shown.metadata = { ...metadata, resourceVersion: String(revision) }
+  return shown
+}
+
+/** What the text of stored bytes says. */
+export function parseStored(text: string): JsonObject {
+  const value: Json = JSON.parse(text)
   assert(isObject(value), 'stored bytes are a JSON object')
   return value
 }

@@ -1,19 +1,51 @@
 // One copy in memory of what many objects say of the owners of their fields. Objects that the same program made alike name the same
 // fields, and in a Pod these names take more memory than all the rest. Objects that are read are shared and frozen anyway.
 // Who owns what is the business of managed-fields.ts.
-import { withFields } from './access.ts'
-import { isObject, metadataOf } from './encoding.ts'
+import { objectsIn, setField, withFields } from './access.ts'
+import { isObject, metadataOf, parseStored } from './encoding.ts'
 import type { JsonObject } from './json.ts'
 import { sharedFieldSets, sharedFieldSetLength } from './limits.ts'
 
 /** By their text. */
 const known = new Map<string, JsonObject>()
+/** The same sets, by themselves. */
+const sets = new WeakSet<JsonObject>()
+
+const decoder = new TextDecoder()
+/** Quotes within texts are escaped, so this is always the end of a field's name. */
+const setBegins = '"fieldsV1":'
+/** What follows a set in an entry: its subresource, the next entry, or the end of the list. A wrong guess finds no known set. */
+const setEnds = /\}(?:,"subresource"|\},\{|\}\])/g
+
+/** What stored bytes say. Field sets that are known by their text are not parsed again: they are more than half of a Pod's parts. */
+export function parseWithKnownOwners(bytes: Uint8Array): JsonObject {
+  const text = decoder.decode(bytes)
+  const found: JsonObject[] = []
+  let rest = ''
+  let from = 0
+  for (let at = text.indexOf(setBegins); at !== -1; at = text.indexOf(setBegins, from)) {
+    const begin = setEnds.lastIndex = at + setBegins.length
+    const end = (setEnds.exec(text)?.index ?? begin) + 1
+    const set = end - begin > sharedFieldSetLength ? undefined : known.get(text.slice(begin, end))
+    if (set === undefined) return parseStored(text)
+    found.push(set)
+    rest += `${text.slice(from, begin)}0`
+    from = end
+  }
+  const object = parseStored(rest + text.slice(from))
+  if (found.length === 0) return object
+  const entries = objectsIn(object, 'metadata', 'managedFields').filter((entry) => entry.fieldsV1 === 0)
+  // Some were elsewhere, as in a template.
+  if (entries.length !== found.length) return parseStored(text)
+  for (const [at, entry] of entries.entries()) setField(entry, 'fieldsV1', found[at])
+  return object
+}
 
 /** The object with field sets that others have as well; they must not be changed. `seal` is given each that is new. */
 export function withSharedOwners(object: JsonObject, seal: (fields: JsonObject) => JsonObject): JsonObject {
   const metadata = metadataOf(object)
   const { managedFields } = metadata
-  if (!Array.isArray(managedFields) || managedFields.length === 0) return object
+  if (!Array.isArray(managedFields) || managedFields.every((entry) => isObject(entry) && isObject(entry.fieldsV1) && sets.has(entry.fieldsV1))) return object
   const entries = managedFields.map((entry) => (isObject(entry) && isObject(entry.fieldsV1) ? withFields(entry, { fieldsV1: shared(entry.fieldsV1, seal) }) : entry))
   return withFields(object, { metadata: withFields(metadata, { managedFields: entries }) })
 }
@@ -26,5 +58,6 @@ function shared(fields: JsonObject, seal: (fields: JsonObject) => JsonObject): J
   if (text.length > sharedFieldSetLength) return sealed
   if (known.size >= sharedFieldSets) known.clear()
   known.set(text, sealed)
+  sets.add(sealed)
   return sealed
 }

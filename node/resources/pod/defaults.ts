@@ -82,7 +82,11 @@ function sourceDefaults(source: JsonOf<Pick<EnvVarSource, 'fieldRef' | 'resource
   return mapField(fields, 'resourceFieldRef', (ref) => withDefaults(ref, { divisor: '0' }))
 }
 
+/** Amounts as most are written: whole thousandths, in a form that has no shorter one. */
+const plainAmount = /^[1-9]\d{0,2}(?:m|[KMG]i)?$/
+
 function roundResources(resources: JsonObject): JsonObject {
+  if (Object.values(resources).every((value) => typeof value === 'string' && plainAmount.test(value))) return resources
   return withFields(resources, Object.fromEntries(Object.entries(resources).map(([name, value]) => [name, roundedQuantity(value)])))
 }
 
@@ -120,7 +124,7 @@ function volumeDefaults(volume: JsonOf<Volume>): JsonOf<Volume> {
   const { name: _name, ...sources } = volume
   if (!Object.values(sources).some(isObject)) return withFields(volume, { emptyDir: {} })
   let result = volume
-  for (const [source, defaults] of defaultsBySource) result = mapField(result, source, (value) => withDefaults(value, defaults))
+  for (const [source, defaults] of defaultsBySource) if (source in volume) result = mapField(result, source, (value) => withDefaults(value, defaults))
   result = mapField(result, 'downwardAPI', (value) => mapItems(value, 'items', sourceDefaults))
   result = mapField(result, 'projected', (value) => mapItems(value, 'sources', projectionDefaults))
   return mapField(result, 'ephemeral', (value) => mapField(value, 'volumeClaimTemplate', (claim) => mapField(claim, 'spec', (spec) => withDefaults(spec, { volumeMode: 'Filesystem' }))))

@@ -1,9 +1,10 @@
 // What objects share of the owners of their fields: one copy of equal sets, and never more of them than the limit.
 import { deepEqual, equal, notEqual } from 'node:assert/strict'
+import fc from 'fast-check'
 import { valueIn } from '../../../node/objects/access.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
 import { sharedFieldSets } from '../../../node/objects/limits.ts'
-import { withSharedOwners } from '../../../node/objects/shared-owners.ts'
+import { parseWithKnownOwners, withSharedOwners } from '../../../node/objects/shared-owners.ts'
 
 const ownedBy = (manager: string, field: string): JsonObject => ({ metadata: { name: manager, managedFields: [{ manager, fieldsV1: { 'f:data': { [`f:${field}`]: {} } } }] }, data: {} })
 const fieldsOf = (object: JsonObject): unknown => {
@@ -26,5 +27,25 @@ describe('objects / shared owners', () => {
     const before = fieldsOf(share(ownedBy('one', 'a')))
     for (let at = 0; at <= sharedFieldSets; at++) share(ownedBy('one', `many-${at}`))
     notEqual(fieldsOf(share(ownedBy('one', 'a'))), before)
+  })
+
+  it('takes a known set as it is when it parses', () => {
+    const known = fieldsOf(share(ownedBy('one', 'a')))
+    equal(fieldsOf(parseWithKnownOwners(Buffer.from(JSON.stringify(ownedBy('other', 'a'))))), known)
+  })
+
+  it('parses what JSON.parse does, wherever something looks like a set', () => {
+    const sets = [{}, { 'f:a': {} }, { 'f:b': { 'k:{"name":"}},{"}': {} } }, { fieldsV1: {} }, { 'f:ä': {}, subresource: {} }]
+    const entry = fc.record({
+      manager: fc.constantFrom('one', '"fieldsV1":{}}]'), fieldsV1: fc.constantFrom(...sets, 0, null), subresource: fc.constant('status'), 'x"fieldsV1': fc.constant({}),
+    }, { requiredKeys: [] })
+    const usual = fc.constantFrom(...sets).map((fieldsV1) => ({ manager: 'one', fieldsV1 }))
+    const entries = fc.array(fc.oneof(entry, usual, usual), { maxLength: 3 })
+    const metadata = fc.record({ before: entries, managedFields: entries }, { requiredKeys: [] })
+    fc.assert(fc.property(fc.record({ metadata, template: fc.oneof(fc.constant({}), metadata) }), (object) => {
+      const text = JSON.stringify(object)
+      share(JSON.parse(text))
+      equal(JSON.stringify(parseWithKnownOwners(Buffer.from(text))), text)
+    }), { seed: 21, numRuns: 3_000 })
   })
 })
