@@ -60,6 +60,15 @@ export interface Sink {
 /** What a connection is known by while it is open. */
 export const connectionOf = ({ remoteAddress = '', remotePort = 0, localAddress = '' }: Pick<Socket, 'remoteAddress' | 'remotePort' | 'localAddress'>): string => `${remoteAddress} ${remotePort} ${localAddress}`
 
+const names = new WeakMap<object, string>()
+
+/** The same, made once for all requests of a connection. */
+function nameOf(socket: Socket): string {
+  let name = names.get(socket)
+  if (name === undefined) names.set(socket, name = connectionOf(socket))
+  return name
+}
+
 /** The reason of every abort by a client; made once, since each request ends with one. */
 const clientGone = new ClientGone('the client is gone')
 
@@ -127,7 +136,7 @@ export function exchangeOfHttp1(request: IncomingMessage, response: ServerRespon
     target: request.url ?? '/',
     headers: request.headers,
     certificate: isTls(socket) ? clientCertificate(socket) : undefined,
-    connection: connectionOf(socket),
+    connection: nameOf(socket),
     signal: () => presence.signal,
     onGone: (tell) => presence.onGone(tell),
     body: (limitBytes, arrived) => readAll(request, limitBytes, arrived),
@@ -138,7 +147,7 @@ export function exchangeOfHttp1(request: IncomingMessage, response: ServerRespon
         return
       }
       if (response.destroyed) return
-      response.writeHead(code, { ...mutable(headers), 'content-length': String(sizeOf(parts)) })
+      response.writeHead(code, withLength(headers, parts))
       if (request.method === 'HEAD') response.end()
       else response.end(parts.length === 1 ? parts[0] : Buffer.concat(parts))
     },
@@ -163,7 +172,7 @@ export function exchangeOfHttp2(stream: ServerHttp2Stream, headers: Http2Headers
     target: headers[':path'] ?? '/',
     headers,
     certificate: socket !== undefined && isTls(socket) ? clientCertificate(socket) : undefined,
-    ...(socket === undefined ? {} : { connection: connectionOf(socket) }),
+    ...(socket === undefined ? {} : { connection: nameOf(socket) }),
     signal: () => presence.signal,
     onGone: (tell) => presence.onGone(tell),
     body: (limitBytes, arrived) => readAll(stream, limitBytes, arrived),
@@ -174,7 +183,7 @@ export function exchangeOfHttp2(stream: ServerHttp2Stream, headers: Http2Headers
         return
       }
       if (stream.destroyed) return
-      stream.respond({ ':status': code, ...mutable(given), 'content-length': String(sizeOf(parts)) })
+      stream.respond({ ':status': code, ...withLength(given, parts) })
       if (headers[':method'] === 'HEAD') stream.end()
       else stream.end(parts.length === 1 ? parts[0] : Buffer.concat(parts))
     },
@@ -190,8 +199,22 @@ function isTls(socket: object): socket is TLSSocket {
   return typeof Reflect.get(socket, 'getPeerCertificate') === 'function'
 }
 
-const mutable = (headers: Headers): { [name: string]: string | string[] } =>
-  Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, typeof value === 'string' ? value : [...value]]))
+type OwnHeaders = { [name: string]: string | string[] }
+
+function mutable(headers: Headers): OwnHeaders {
+  const own: OwnHeaders = {}
+  for (const name in headers) {
+    const value = headers[name] ?? []
+    own[name] = typeof value === 'string' ? value : [...value]
+  }
+  return own
+}
+
+function withLength(headers: Headers, parts: readonly Uint8Array[]): OwnHeaders {
+  const own = mutable(headers)
+  own['content-length'] = String(sizeOf(parts))
+  return own
+}
 
 const sizeOf = (parts: readonly Uint8Array[]): number => parts.reduce((sum, part) => sum + part.length, 0)
 

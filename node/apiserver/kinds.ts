@@ -21,8 +21,8 @@ interface CustomParts {
 
 export class ServedKinds implements Kinds {
   readonly #declared: readonly ResourceDefinition[]
-  readonly #byName: ReadonlyMap<string, ResourceDefinition>
-  readonly #byResource: ReadonlyMap<string, ResourceDefinition>
+  /** By the name of the resource alone, which few share: a write asks a dozen times, and a key would have to be made each time. */
+  readonly #byResource: ReadonlyMap<string, readonly ResourceDefinition[]>
   readonly #storage: Storage
   readonly #made = new WeakMap<Uint8Array, readonly ResourceDefinition[]>()
   #parts: CustomParts | undefined
@@ -30,9 +30,7 @@ export class ServedKinds implements Kinds {
   constructor(declared: readonly ResourceDefinition[], storage: Storage) {
     this.#declared = declared
     this.#storage = storage
-    this.#byName = new Map(declared.map((kind) => [`${kind.group}/${kind.version}/${kind.resource}`, kind]))
-    // The first of several versions.
-    this.#byResource = new Map(declared.toReversed().map((kind) => [`${kind.group}/${kind.resource}`, kind]))
+    this.#byResource = Map.groupBy(declared, (kind) => kind.resource)
   }
 
   /**
@@ -42,7 +40,7 @@ export class ServedKinds implements Kinds {
   load(info: RequestInfo): Promise<void> | undefined {
     if (this.#parts !== undefined) return undefined
     const isDefining = info.kind === 'resource' && info.group === definitions.group && !reading.includes(info.verb)
-    if (!isDefining && this.#storage.store.range(prefix, { limit: 1 }).items.length === 0) return undefined
+    if (!isDefining && this.#storage.store.range(prefix).items.length === 0) return undefined
     return Promise.all([import('../resources/custom/kind.ts'), import('../resources/custom/definition-checks.ts')]).then(([{ customKinds }, { checkedDefinitions }]) => {
       this.#parts = { customKinds, checkedDefinitions }
     })
@@ -55,12 +53,12 @@ export class ServedKinds implements Kinds {
   }
 
   byResource(group: string, version: string, resource: string): ResourceDefinition | undefined {
-    const declared = this.#byName.get(`${group}/${version}/${resource}`)
+    const declared = this.#byResource.get(resource)?.find((kind) => kind.group === group && kind.version === version)
     return declared === undefined ? this.#custom(group, resource).find((kind) => kind.version === version) : this.#checked(declared)
   }
 
   stored(group: string, resource: string): ResourceDefinition | undefined {
-    return this.#byResource.get(`${group}/${resource}`) ?? this.#custom(group, resource)[0]
+    return this.#byResource.get(resource)?.find((kind) => kind.group === group) ?? this.#custom(group, resource)[0]
   }
 
   #checked(kind: ResourceDefinition): ResourceDefinition {

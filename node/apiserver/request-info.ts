@@ -92,6 +92,7 @@ function resourceVerb(verb: string, name: string, subresource: string, query: UR
 }
 
 function decodeSegment(segment: string): string {
+  if (!segment.includes('%')) return segment
   try {
     return decodeURIComponent(segment)
   } catch {

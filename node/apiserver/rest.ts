@@ -54,14 +54,16 @@ export function findObject(rest: Pick<Rest, 'storage' | 'kinds'>, group: string,
 }
 
 /** All objects of a kind as this peer has them now. */
-export function* allObjects(rest: Pick<Rest, 'storage' | 'kinds'>, group: string, resource: string, namespace = ''): Iterable<JsonObject> {
+export function allObjects(rest: Pick<Rest, 'storage' | 'kinds'>, group: string, resource: string, namespace = ''): Iterable<JsonObject> {
   const kind = rest.kinds.stored(group, resource)
-  if (kind !== undefined) yield* objectsAs(rest, kind, namespace)
+  return kind === undefined ? [] : objectsAs(rest, kind, namespace)
 }
 
 /** The same, as one version of the kind shows them. Throws ConversionNeeded. */
-function* objectsAs({ storage }: Pick<Rest, 'storage'>, kind: ResourceDefinition, namespace: string): Iterable<JsonObject> {
-  for (const stored of storage.store.range(storage.prefix(kind, namespace)).items) yield storage.decode(kind, stored)
+function objectsAs({ storage }: Pick<Rest, 'storage'>, kind: ResourceDefinition, namespace: string): Iterable<JsonObject> {
+  const { items } = storage.store.range(storage.prefix(kind, namespace))
+  // Each write asks for several kinds of which most clusters have none.
+  return items.length === 0 ? [] : items.values().map((stored) => storage.decode(kind, stored))
 }
 
 /** What webhooks that convert are asked with. */

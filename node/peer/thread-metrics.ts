@@ -26,7 +26,7 @@ export function threadMetrics(clock: Clock, send: (records: readonly MetricRecor
     if (records.length > 0) send(records)
   }
   const record = (spec: MetricSpec, labels: LabelValues<string>, join: (values: number[]) => number[]): void => {
-    const key = JSON.stringify([spec.name, ...spec.labels.map((label) => labels[label])])
+    const key = spec.labels.length === 0 ? spec.name : JSON.stringify([spec.name, ...spec.labels.map((label) => labels[label])])
     const known = waiting.get(key) ?? { spec, labels, values: [] }
     waiting.set(key, known)
     known.values = join(known.values)

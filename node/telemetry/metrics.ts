@@ -17,10 +17,17 @@ interface Series {
   value: number
 }
 
+/** Series by the value of one label after the other: to join the values into a key would cost more than all the rest. */
+interface Branch {
+  below?: Map<string, Branch>
+  series?: Series
+}
+
 class Recorder {
   readonly spec: MetricSpec
   readonly #bounds: readonly number[]
-  readonly #series = new Map<string, Series>()
+  readonly #series: Series[] = []
+  readonly #root: Branch = {}
 
   constructor(spec: MetricSpec) {
     this.spec = spec
@@ -31,12 +38,19 @@ class Recorder {
 
   #of(labels: Labels): Series {
     const { labels: names } = this.spec
-    const key = names.length === 1 ? labels[names[0] ?? ''] ?? '' : names.map((name) => labels[name]).join('\0')
-    const known = this.#series.get(key)
-    if (known !== undefined) return known
+    let branch = this.#root
+    for (const name of names) {
+      const value = labels[name] ?? ''
+      const below = branch.below ??= new Map<string, Branch>()
+      const known = below.get(value)
+      branch = known ?? {}
+      if (known === undefined) below.set(value, branch)
+    }
+    if (branch.series !== undefined) return branch.series
     const texts = labelTexts(Object.fromEntries(names.map((name) => [name, labels[name] ?? ''])))
     const series: Series = { labels: texts, buckets: this.#bounds.map(() => 0), count: 0, value: 0 }
-    this.#series.set(key, series)
+    branch.series = series
+    this.#series.push(series)
     return series
   }
 
@@ -59,7 +73,7 @@ class Recorder {
 
   text(): string {
     const { name, help, type } = this.spec
-    const lines = [...this.#series.values()].flatMap((series) => (type === 'histogram' ? this.#histogramLines(series) : [sampleLine(name, series.labels, series.value)]))
+    const lines = this.#series.flatMap((series) => (type === 'histogram' ? this.#histogramLines(series) : [sampleLine(name, series.labels, series.value)]))
     return [...headLines(name, type, help), ...lines].join('\n')
   }
 

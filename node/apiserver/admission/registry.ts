@@ -41,7 +41,11 @@ export async function admitSent(request: AdmissionRequest, world: AdmissionWorld
 export async function admit(request: AdmissionRequest, world: AdmissionWorld): Promise<JsonObject> {
   let current = request
   const changed = (object: JsonObject): void => void (current = object === current.object ? current : { ...request, object })
-  for (const plugin of plugins) if (plugin.handles(current)) changed(await plugin.admit(current, world))
+  for (const plugin of plugins) {
+    if (!plugin.handles(current)) continue
+    const admitted = plugin.admit(current, world)
+    changed(admitted instanceof Promise ? await admitted : admitted)
+  }
   changed(await askMutating(current, world))
   for (const judge of judges) if (judge.handles(current)) await judge.admit(current, world)
   await askValidating(current, world)

@@ -28,7 +28,8 @@ function holderOf({ name }: User): string {
 }
 
 export class Room {
-  readonly #pools = new Map<string, Shares>()
+  /** For each limit, by whose they are. */
+  readonly #pools = new Map<Limit, Map<string, Shares>>()
   readonly #refused: Counter<'limit'>
 
   constructor(metrics: Metrics) {
@@ -37,7 +38,7 @@ export class Room {
 
   /** Takes room for a user; throws 429 if there is none. */
   take(limit: Limit, user: User, amount = 1): Release {
-    const release = this.#take(`${poolOf(user)} ${limit}`, limit, holderOf(user), amount)
+    const release = this.#take(poolOf(user), limit, holderOf(user), amount)
     if (release === undefined) throw tooManyRequests()
     return release
   }
@@ -49,12 +50,15 @@ export class Room {
 
   /** How much is taken, by everybody. */
   taken(limit: Limit): number {
-    return [...this.#pools].reduce((sum, [name, pool]) => (name.split(' ').at(-1) === limit ? sum + pool.taken : sum), 0)
+    let sum = 0
+    for (const pool of this.#pools.get(limit)?.values() ?? []) sum += pool.taken
+    return sum
   }
 
   #take(name: string, limit: Limit, holder: string, amount: number): Release | undefined {
-    const pool = this.#pools.get(name) ?? new Shares(mostForOne[limit])
-    this.#pools.set(name, pool)
+    const pools = this.#pools.get(limit) ?? new Map<string, Shares>()
+    const pool = pools.get(name) ?? new Shares(mostForOne[limit])
+    if (!pools.has(name)) this.#pools.set(limit, pools.set(name, pool))
     if (!pool.take(holder, amount)) {
       this.#refused.add({ limit })
       return undefined

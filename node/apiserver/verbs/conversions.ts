@@ -18,7 +18,8 @@ type Stored = Pick<StoredValue, 'value' | 'revision'>
 export async function withConversions(rest: Rest, verb: () => Promise<Answer>): Promise<Answer> {
   for (let isOne = true; ; isOne = false) {
     try {
-      return await shown(rest, await verb())
+      const answer = await verb()
+      return 'definition' in answer && answer.definition?.storedAs?.conversion !== undefined ? await shown(rest, answer) : answer
     } catch (error) {
       if (!(error instanceof ConversionNeeded)) throw error
       const { definition, stored } = error
@@ -48,7 +49,7 @@ export async function putConverted(rest: Rest, key: string, definition: Resource
 async function shown(rest: Rest, answer: Answer): Promise<Answer> {
   if (answer.kind === 'object') await ready(rest, answer.definition, [{ value: answer.bytes, revision: answer.revision }])
   if (answer.kind === 'list') await ready(rest, answer.definition, answer.items)
-  if (answer.kind !== 'watch' || answer.definition.storedAs?.conversion === undefined) return answer
+  if (answer.kind !== 'watch') return answer
   return { ...answer, frames: shownFrames(rest, answer.definition, answer.frames) }
 }
 

@@ -8,11 +8,11 @@ const headBytes = 4
 export function joinFrames(payloads: readonly Uint8Array[]): Uint8Array {
   let sizeBytes = 0
   for (const payload of payloads) sizeBytes += headBytes + payload.length
-  const block = new Uint8Array(sizeBytes)
-  const view = new DataView(block.buffer)
+  // From Node's pool: memory of its own costs more than the rest of a short message. Every byte is written.
+  const block = Buffer.allocUnsafe(sizeBytes)
   let at = 0
   for (const payload of payloads) {
-    view.setUint32(at, payload.length)
+    block.writeUInt32BE(payload.length, at)
     block.set(payload, at + headBytes)
     at += headBytes + payload.length
   }

@@ -150,7 +150,8 @@ export class LogFiles {
   }
 
   #write(records: readonly { readonly item: BatchItem; readonly payload: Uint8Array }[], sizeBytes: number): void {
-    const bytes = Buffer.alloc(sizeBytes)
+    // From Node's pool if it is short: memory of its own costs as much as the write.
+    const bytes = Buffer.allocUnsafe(sizeBytes).fill(0)
     let at = 0
     let sequence = this.#sequence
     let chain = this.#chain

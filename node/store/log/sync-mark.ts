@@ -15,7 +15,7 @@ const contentBytes = 24
 
 /** The bytes of a slot. `turn` rises with each write; its parity says which slot it is for. */
 export function encodeSlot(turn: number, mark: SyncMark): Buffer {
-  const slot = Buffer.alloc(slotBytes)
+  const slot = Buffer.allocUnsafe(slotBytes).fill(0)
   slot.writeDoubleLE(turn, 0)
   slot.writeDoubleLE(mark.segment, 8)
   slot.writeDoubleLE(mark.offset, 16)

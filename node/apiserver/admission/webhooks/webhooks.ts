@@ -42,6 +42,7 @@ export async function askMutating(request: AdmissionRequest, world: AdmissionWor
   const { definition } = request
   const webhooks = webhooksFor('mutatingwebhookconfigurations', request, world)
   let { object } = request
+  if (webhooks.length === 0) return object
   const changed = new Set<Concerned>()
   const askOne = async (one: Concerned): Promise<void> => {
     const shown = await shownIn(one.definition, { ...request, object }, world)
@@ -60,7 +61,8 @@ export async function askMutating(request: AdmissionRequest, world: AdmissionWor
 
 /** Throws what a webhook refuses. */
 export async function askValidating(request: AdmissionRequest, world: AdmissionWorld): Promise<void> {
-  await Promise.all(webhooksFor('validatingwebhookconfigurations', request, world).map(async ({ webhook, definition }) => ask(webhook, await shownIn(definition, request, world), world)))
+  const webhooks = webhooksFor('validatingwebhookconfigurations', request, world)
+  if (webhooks.length > 0) await Promise.all(webhooks.map(async ({ webhook, definition }) => ask(webhook, await shownIn(definition, request, world), world)))
 }
 
 function patched(webhook: JsonObject, object: JsonObject, response: JsonObject, definition: AdmissionRequest['definition']): JsonObject {
