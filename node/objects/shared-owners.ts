@@ -17,7 +17,7 @@ const setBegins = '"fieldsV1":'
 /** What follows a set in an entry: its subresource, the next entry, or the end of the list. A wrong guess finds no known set. */
 const setEnds = /\}(?:,"subresource"|\},\{|\}\])/g
 
-/** What stored bytes say. Field sets that are known by their text are not parsed again: they are more than half of a Pod's parts. */
+/** What stored bytes say. Field sets that are known by their text are not parsed again. */
 export function parseWithKnownOwners(bytes: Uint8Array): JsonObject {
   const text = decoder.decode(bytes)
   const found: JsonObject[] = []

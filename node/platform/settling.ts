@@ -26,7 +26,7 @@ export const isAtWork = (threadShare: number, processShare: number): boolean => 
 
 /** So many looks without work are a rest, and no pause between two bursts. Collecting also drops compiled code that the next burst needs. */
 const restLooks = 4
-/** A process that takes more has clients, though few: fifty writes a second take a tenth of a processor. */
+/** A process that takes more may have clients, who would notice a pause. */
 const idleProcessShare = 0.05
 /** A daemon that always has a little to do gives its memory back after so many looks. */
 const patienceLooks = 60

@@ -17,7 +17,7 @@ interface Series {
   value: number
 }
 
-/** Series by the value of one label after the other: to join the values into a key would cost more than all the rest. */
+/** Series by the value of one label after the other, so that no key has to be made for each request. */
 interface Branch {
   below?: Map<string, Branch>
   series?: Series

@@ -63,7 +63,7 @@ class Watcher {
     this.#converts = !selectsAll(options.selection) && definition.storedAs?.conversion !== undefined
   }
 
-  /** One generator for all changes: each that a frame passes costs more than the rest of what is done for it. */
+  /** One generator for all changes: each further one would add promises to every frame of every watch. */
   async *frames(signal: AbortSignal): AsyncGenerator<WatchFrame> {
     let wakes: Wakes | undefined
     let definitions: StateWatch | undefined

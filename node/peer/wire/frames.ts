@@ -8,7 +8,7 @@ const headBytes = 4
 export function joinFrames(payloads: readonly Uint8Array[]): Uint8Array {
   let sizeBytes = 0
   for (const payload of payloads) sizeBytes += headBytes + payload.length
-  // From Node's pool: memory of its own costs more than the rest of a short message. Every byte is written.
+  // A short block comes from Node's pool, which saves an allocation. Every byte is written.
   const block = Buffer.allocUnsafe(sizeBytes)
   let at = 0
   for (const payload of payloads) {

@@ -1,5 +1,5 @@
 // When V8 gives a function to Turbofan, its slowest and best compiler. A request passes a thousand functions once each, and few of them
-// gain much over what the quick compiler, Maglev, has made. By V8's own rule a peer spent a tenth of its first busy minute on compiling them.
+// gain much over what the quick compiler, Maglev, has made. By V8's own rule a peer spent up to a tenth of its first busy minute on compiling them.
 import { setFlagsFromString } from 'node:v8'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { keepAfterMs } from '../settling.ts'

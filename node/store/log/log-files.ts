@@ -150,7 +150,7 @@ export class LogFiles {
   }
 
   #write(records: readonly { readonly item: BatchItem; readonly payload: Uint8Array }[], sizeBytes: number): void {
-    // From Node's pool if it is short: memory of its own costs as much as the write.
+    // A short batch comes from Node's pool, which saves an allocation. Its padding must be zeros.
     const bytes = Buffer.allocUnsafe(sizeBytes).fill(0)
     let at = 0
     let sequence = this.#sequence
