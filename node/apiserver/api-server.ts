@@ -25,6 +25,7 @@ import type { Fence } from './call.ts'
 import { Aggregation } from './aggregation.ts'
 import { Cohorts } from './flow/cohorts.ts'
 import { FlowControl } from './flow/flow-control.ts'
+import { InformerPace } from './flow/informer-pace.ts'
 import { Room } from './flow/room.ts'
 import { WatchPace } from './flow/watch-pace.ts'
 import { Handler } from './handler.ts'
@@ -37,7 +38,7 @@ import type { ClientRecorder, InProcessDeps } from './in-process.ts'
 import { issuerAnswer } from './documents/issuer.ts'
 import { ServedKinds } from './kinds.ts'
 import type { KubeletConnections } from './kubelets/kubelet-connection.ts'
-import { shortageShare } from './limits.ts'
+import { informerShortageShare, shortageShare } from './limits.ts'
 import { clientRequests, clientSeconds, unavailableServices } from './metrics.ts'
 import { openApiDocuments, openApiIndex } from './documents/openapi.ts'
 import { storedRbac } from './access/rbac-source.ts'
@@ -119,12 +120,14 @@ export class ApiServer implements Startable {
     const renderer = { storage: this.storage, nowMs: () => deps.clock.wallMs() }
     const room = new Room(deps.metrics)
     const connections = new Connections(room, deps.clock, deps.metrics)
-    const areProcessorsShort = shortageOf(deps.clock, deps.mainWaitedMs ?? (() => 0), shortageShare)
+    const { mainWaitedMs = () => 0 } = deps
+    const areProcessorsShort = shortageOf(deps.clock, mainWaitedMs, shortageShare)
     const front = new Front({ handler, pace: new WatchPace(deps.clock, areProcessorsShort), flows: new FlowControl(rest, deps.clock), room, connections, tokens: this.tokens, outdated: (certificate) => this.#outdated(certificate), storage: this.storage, readableNamespaces: (user) => readableNamespaces(user, namespaceNames(rest), rest.rbac), renderer, clock: deps.clock, logger: this.#logger, metrics: deps.metrics })
     this.#upgrades = new Upgrades({ front, handler, aggregation, rest, renderer, kubelets: deps.kubelets, logger: this.#logger })
-    this.#inProcess = { handler, storage: this.storage, clock: deps.clock, record: clientRecorder(deps.metrics) }
+    const pace = new InformerPace(deps.clock, shortageOf(deps.clock, mainWaitedMs, informerShortageShare))
+    this.#inProcess = { handler, pace, storage: this.storage, clock: deps.clock, record: clientRecorder(deps.metrics) }
     deps.metrics.lookUp(() => [lookedUp(unavailableServices, [...allObjects(rest, 'apiregistration.k8s.io', 'apiservices')].map((service) => [{ name: stringIn(service, 'metadata', 'name') }, isAway(service) ? 1 : 0]))])
-    const cohorts = new Cohorts(deps.clock, areProcessorsShort)
+    const cohorts = new Cohorts(deps.clock, areProcessorsShort, () => room.taken('reads') + room.taken('writes'))
     this.#listeners = options.addresses.map(() => new Listener(options.serving, {
       serve: (exchange) => cohorts.join().then(() => front.serve(exchange)),
       accepted: () => cohorts.accepted(),

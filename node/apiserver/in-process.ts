@@ -13,6 +13,7 @@ import { isObject, metadataOf } from '../objects/encoding.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { afterLongTurn } from '../platform/turn.ts'
 import type { Answer, Call, Fence, WatchFrame } from './call.ts'
+import type { InformerPace } from './flow/informer-pace.ts'
 import type { Handler } from './handler.ts'
 import { requestInfo } from './request-info.ts'
 import { answeredObject } from './repeating.ts'
@@ -28,10 +29,11 @@ export interface InProcessDeps {
   readonly storage: Storage
   readonly clock: Pick<Clock, 'bootMs'>
   readonly record: ClientRecorder
+  readonly pace?: InformerPace
 }
 
 /** A transport for `user`; `fence` is asked at each write. */
-export function inProcessTransport({ handler, storage, clock, record }: InProcessDeps, user: User, fence?: () => Fence | undefined): Transport {
+export function inProcessTransport({ handler, storage, clock, record, pace }: InProcessDeps, user: User, fence?: () => Fence | undefined): Transport {
   const callOf = (request: ApiRequest, signal: AbortSignal): Call => {
     const value = bodyValue(request.body)
     return {
@@ -55,6 +57,8 @@ export function inProcessTransport({ handler, storage, clock, record }: InProces
       const refusal = error instanceof ApiError ? error : internalError(messageOf(error))
       answered(refusal.code)
       throw refusal
+    } finally {
+      await pace?.beforeAnswer()
     }
   }
   return {
@@ -74,7 +78,11 @@ export function inProcessTransport({ handler, storage, clock, record }: InProces
           return
         }
         if (answer.kind !== 'watch') throw badRequest('the request is not a watch')
-        for await (const frame of answer.frames) yield eventOf(storage, answer.definition, frame)
+        for await (const frame of answer.frames) {
+          const gathering = pace?.beforeChange()
+          if (gathering !== undefined) await gathering
+          yield eventOf(storage, answer.definition, frame)
+        }
       } finally {
         ended.abort()
       }

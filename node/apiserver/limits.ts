@@ -37,12 +37,16 @@ export const idleConnectionMs = 90_000
 export const keepAliveMs = 180_000
 /** Requests that come in crowds let so many new connections go first. More: a flood of connections holds them up for longer. */
 export const acceptedFirstMost = 16
-/** If processors are short, requests that come in crowds wait so long for more. Twice as long saved no more than the noise hides. */
+/** If processors are short, requests that come in crowds wait at most so long for more. Twice as long saved no more than the noise hides. */
 export const cohortWaitMs = 2
 /** If processors are short, a watch rests so long after it has written. Longer: clients hear later. With half of it nothing was saved. */
 export const watchGatherMs = 40
 /** Processors are short if the main thread waited for one for more than this share of its time. */
 export const shortageShare = 0.2
+/** The same for the daemon's own watches. Their wait delays no answer, so it pays sooner. */
+export const informerShortageShare = 0.03
+/** So many batches of changes without a pause are a stream. Fewer: the steps from a new Deployment to its Pods would wait as well. */
+export const streamBatches = 20
 /** A request that is not a watch or a stream ends after this long with 504. */
 export const requestTimeoutMs = 60_000
 /** How long a read waits for this peer to reach the version that the client has seen; then 504. */

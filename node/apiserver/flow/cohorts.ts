@@ -1,6 +1,6 @@
 // Which requests begin together. The code of one request is more than a processor's caches hold, so those that take each step side by side
 // cost less, and they share their messages to other peers as well. Who may go first is the business of flow-control.ts.
-import { type Clock, delay } from '../../base/clock.ts'
+import type { Clock } from '../../base/clock.ts'
 import { endOfTurn } from '../../platform/turn.ts'
 import { acceptedFirstMost, cohortWaitMs } from '../limits.ts'
 
@@ -8,12 +8,18 @@ import { acceptedFirstMost, cohortWaitMs } from '../limits.ts'
 export class Cohorts {
   readonly #clock: Clock
   readonly #areProcessorsShort: () => boolean
+  readonly #underWay: () => number
   #gathering: Promise<void> | undefined
   /** Of the cohort that gathers, or else of the last. */
   #size = 0
+  /** How many requests were there when the last cohort began, its own among them. */
+  #crowd = 0
+  #endWait: (() => void) | undefined
   #hasAccepted = false
 
-  constructor(clock: Clock, areProcessorsShort: () => boolean) {
+  /** `underWay` counts the requests that are being served, without watches. If it is not given, every wait takes its whole time. */
+  constructor(clock: Clock, areProcessorsShort: () => boolean, underWay = (): number => Number.POSITIVE_INFINITY) {
+    this.#underWay = underWay
     this.#clock = clock
     this.#areProcessorsShort = areProcessorsShort
   }
@@ -25,7 +31,8 @@ export class Cohorts {
       this.#gathering = this.#gather(this.#size > 1 && this.#areProcessorsShort())
       this.#size = 0
     }
-    this.#size++
+    // Most clients ask again when they have their answer. Once all have, the wait would only leave processors idle.
+    if (++this.#size >= this.#crowd) this.#endWait?.()
     return this.#gathering
   }
 
@@ -35,11 +42,21 @@ export class Cohorts {
   }
 
   async #gather(waits: boolean): Promise<void> {
-    if (waits) await delay(this.#clock, cohortWaitMs)
+    if (waits) await this.#wait()
     await endOfTurn()
     // Node accepts one connection in a turn, and crowds make turns long. So they wait for some short turns.
     for (let turns = 0; this.#hasAcceptedSinceAsked() && this.#size > 1 && turns < acceptedFirstMost; turns++) await endOfTurn()
+    this.#crowd = this.#size + this.#underWay()
     this.#gathering = undefined
+  }
+
+  async #wait(): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const timer = this.#clock.after(cohortWaitMs, resolve)
+    this.#endWait = resolve
+    await promise
+    this.#endWait = undefined
+    timer.cancel()
   }
 
   #hasAcceptedSinceAsked(): boolean {

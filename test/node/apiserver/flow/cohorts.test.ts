@@ -10,10 +10,10 @@ async function turns() {
   for (let turn = 0; turn < 3; turn++) await endOfTurn()
 }
 
-function world() {
+function world(underWay?: () => number) {
   const clock = new ManualClock()
   let waitedMs = 0
-  const cohorts = new Cohorts(clock, shortageOf(clock, () => waitedMs, shortageShare))
+  const cohorts = new Cohorts(clock, shortageOf(clock, () => waitedMs, shortageShare), underWay)
   const begun: string[] = []
   return {
     clock, cohorts, begun,
@@ -92,5 +92,27 @@ describe('apiserver / cohorts', () => {
     one.pass(0)
     await one.arrive('e')
     equal(one.begun.at(-1), 'e')
+  })
+
+  it('ends the wait as soon as the crowd is whole again, with those that were being served', async () => {
+    const one = world(() => 1)
+    await one.arrive('a', 'b')
+    one.pass(0.5)
+    await one.arrive('c', 'd')
+    equal(one.begun.length, 2)
+    await one.arrive('e')
+    deepEqual(one.begun, ['a', 'b', 'c', 'd', 'e'])
+  })
+
+  it('waits only once for a client that has left', async () => {
+    const one = world(() => 0)
+    await one.arrive('a', 'b', 'c')
+    one.pass(0.5)
+    await one.arrive('d', 'e')
+    equal(one.begun.length, 3)
+    one.clock.advance(cohortWaitMs)
+    await turns()
+    await one.arrive('f', 'g')
+    equal(one.begun.length, 7)
   })
 })
