@@ -62,6 +62,8 @@ export class Storage {
   readonly #decoded: WeakMap<Uint8Array, { readonly definition: ResourceDefinition; readonly object: JsonObject }>
   readonly #converted: WeakMap<Uint8Array, WeakMap<ResourceDefinition, JsonObject>>
   readonly #writers: Map<string, Promise<unknown>>
+  /** Replicas come one after the other, in lists as in watches, and differ in little. So a new Pod shares parts with this one. */
+  #lastPod: JsonObject | undefined
   #running: Promise<Staleness | undefined> | undefined
   /** The round that has not begun. */
   #next: Promise<Staleness | undefined> | undefined
@@ -95,7 +97,10 @@ export class Storage {
   decode(definition: ResourceDefinition, stored: { readonly value: Uint8Array; readonly revision: number }, previous?: Uint8Array): JsonObject {
     const known = this.#known(definition, stored.value)
     if (known !== undefined) return known
-    const object = this.#parse(definition, stored, previous === undefined ? undefined : this.#known(definition, previous))
+    const before = previous === undefined ? undefined : this.#known(definition, previous)
+    const isPod = definition.kind === 'Pod' && definition.group === ''
+    const object = this.#parse(definition, stored, before ?? (isPod ? this.#lastPod : undefined))
+    if (isPod) this.#lastPod = object
     this.#decoded.set(stored.value, { definition, object })
     return object
   }

@@ -17,8 +17,9 @@ function listWithPartsOf(before: readonly Json[], value: readonly Json[]): reado
   for (let at = 0; at < value.length; at++) {
     const shared = withPartsOf(before[at], value[at] ?? null)
     if (changed === undefined && shared === before[at]) continue
-    changed ??= before.slice(0, at)
-    changed.push(shared)
+    // At its full length: a list that is pushed to keeps room for sixteen more.
+    changed ??= value.map((item, other) => (other < at ? before[other] ?? null : item))
+    changed[at] = shared
   }
   return changed ?? (value.length === before.length ? before : before.slice(0, value.length))
 }

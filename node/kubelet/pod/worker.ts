@@ -9,6 +9,7 @@ import { isConflict, isNotFound } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { versionOf } from '../../client/object-cache.ts'
 import { pods } from '../../client/resource-types.ts'
+import { isEqual } from '../../objects/access.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal, podCondition } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
@@ -143,7 +144,7 @@ export class PodWorker {
     if (grace !== undefined) this.#ending?.shorten(grace)
     if (pod.metadata.deletionTimestamp !== undefined) this.#noStarts.abort()
     // What failed may have been mended with the change.
-    if (JSON.stringify(before.spec) !== JSON.stringify(pod.spec)) return this.retryNow()
+    if (!isEqual(before.spec, pod.spec)) return this.retryNow()
     const hasGates = (specOf(pod).readinessGates ?? []).length > 0
     // Who adopts it may want it guarded.
     const isAdopted = controllerOf(before.metadata)?.uid !== controllerOf(pod.metadata)?.uid

@@ -6,6 +6,7 @@ import { required } from '../../../protocol/base/assert.ts'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
 import { ApiError } from '../../../node/client/errors.ts'
 import type { ApiObject, ApiWatchEvent, Transport } from '../../../node/client/types.ts'
+import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 
 interface ListBody { readonly items: readonly ApiObject[]; readonly metadata: { readonly resourceVersion: string; readonly continue?: string } }
 
@@ -35,6 +36,18 @@ describe('apiserver / in process', () => {
     const second = await api.send({ method: 'GET', path: `${path}/frozen` })
     strictEqual(first, second)
     ok(Object.isFrozen(first))
+  })
+
+  it('Pods that are alike share their parts in memory, and each says what is stored of it', async () => {
+    const pods = '/api/v1/namespaces/default/pods'
+    const env = [{ name: 'A', value: '1' }, { name: 'B', value: '2' }]
+    const seen: Pod[] = []
+    for (const [at, own] of [{ env }, { env }, { env: env.slice(0, 1), args: ['x'] }, {}].entries()) {
+      const body = { metadata: { name: `alike-${at}` }, spec: { containers: [{ name: 'c', image: 'i', ...own }] } }
+      seen.push(await api.send({ method: 'POST', path: pods, body }) as Pod)
+    }
+    strictEqual(seen[0]?.spec?.containers[0]?.env, seen[1]?.spec?.containers[0]?.env)
+    for (const pod of seen) deepStrictEqual(pod, JSON.parse((await fixture.http('GET', `${pods}/${pod.metadata.name}`)).text))
   })
 
   it('metrics tell of requests within the process and over HTTP, of certificates, and of API services that nobody answers for', async () => {
