@@ -76,7 +76,8 @@ function validate(errors: FieldErrors, pod: JsonOf<Pod>, old: JsonOf<Pod> | unde
   const spec = objectIn(pod, 'spec')
   if (subresource === 'status' || subresource === 'binding') return
   if (subresource === 'ephemeralcontainers') return validateEphemeral(errors, spec, objectIn(old, 'spec'))
-  validatePodSpec(errors, spec, 'spec', 'pod')
+  // An update is refused only for the faults that it brings, and the stored spec brings none.
+  if (!isEqual(spec, old?.spec)) validatePodSpec(errors, spec, 'spec', 'pod')
   if (old === undefined) {
     if (objectsIn(spec, 'ephemeralContainers').length > 0) errors.forbidden('spec.ephemeralContainers', 'cannot be set on create')
     const isGated = objectsIn(spec, 'schedulingGates').length > 0
