@@ -13,6 +13,12 @@ export const backoffMostMs = 30_000
 /** Pods that one run of a ReplicaSet creates or deletes; the rest follows in the next run. */
 export const podBurst = 500
 
+/**
+ * While at least `fewestPods` of a ReplicaSet are not ready, it counts those that have become so after `msPerPod` for each that has not.
+ * Longer: its status and a rollout lag. Without the wait each Pod costs two more writes, and several looks at all the others.
+ */
+export const progressWait = { fewestPods: 10, msPerPod: 15, mostMs: 1_000 } as const
+
 /** Endpoints in one slice; more open another slice (Kubernetes concepts, EndpointSlices). */
 export const endpointsPerSlice = 100
 

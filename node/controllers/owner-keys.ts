@@ -26,10 +26,20 @@ export function ownerKeys<Owner extends Selecting, Child extends ApiObject>(
   return owners.cache.inNamespace(namespace).filter((owner) => selects(owner.spec?.selector, labels) && fits(owner, child)).map(keyOf)
 }
 
-/** Adds the owners of each child that changes: those of now, and those of before, who must see that it is theirs no more. */
-export function watchChildren<Child extends ApiObject>(children: Informer<Child>, sink: KeySink, ownersOf: (child: Child) => readonly string[]): () => void {
-  return children.onChange(({ object, previous }) => {
-    for (const key of ownersOf(object)) sink.add(key)
-    if (previous !== undefined && previous !== object) for (const key of ownersOf(previous)) sink.add(key)
+/**
+ * Adds the owners of each child that changes: those of now, and those of before, who must see that it is theirs no more. `waitMs` says how
+ * long an update can wait for an owner.
+ */
+export function watchChildren<Child extends ApiObject>(
+  children: Informer<Child>, sink: KeySink, ownersOf: (child: Child) => readonly string[], waitMs: (key: string, before: Child, after: Child) => number = () => 0,
+): () => void {
+  return children.onChange(({ kind, object, previous }) => {
+    const add = (key: string): void => {
+      const afterMs = kind === 'updated' ? waitMs(key, previous, object) : 0
+      if (afterMs > 0) sink.addAfter(key, afterMs)
+      else sink.add(key)
+    }
+    ownersOf(object).forEach(add)
+    if (previous !== undefined && previous !== object) ownersOf(previous).forEach(add)
   })
 }

@@ -76,6 +76,8 @@ export class RpcClient {
       'grpc.max_receive_message_length': rpcMessageBytes,
       // Another program may have the same path by now: a connection to the one before is no good.
       'grpc.use_local_subchannel_pool': 1,
+      // Statistics of each call that nobody reads.
+      'grpc.enable_channelz': 0,
       'grpc.max_reconnect_backoff_ms': 1000,
       'grpc.initial_reconnect_backoff_ms': 100,
     })

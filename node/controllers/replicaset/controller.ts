@@ -20,7 +20,7 @@ import { type Controller, type ControllerDeps, type KeySink, settled } from '../
 import { ownerKeys, watchChildren } from '../owner-keys.ts'
 import { byOwner, ownerIndex, ownedBy, relatedPerNode } from '../ownership-index.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
-import { nextAvailableInMs, planReplicas, planStatus, type ReplicaSetView } from './plan.ts'
+import { nextAvailableInMs, planReplicas, planStatus, progressWaitMs, type ReplicaSetView } from './plan.ts'
 
 type Failure = { readonly reason: string; readonly message: string }
 
@@ -61,7 +61,10 @@ export class ReplicaSetController<T extends ApiObject> implements Controller {
   watch(sink: KeySink): () => void {
     return together(
       this.#sets.onChange(({ object }) => sink.add(keyOf(object))),
-      watchChildren(this.#pods, sink, (pod) => this.#ownersOf(pod)),
+      watchChildren(this.#pods, sink, (pod) => this.#ownersOf(pod), (key, before, after) => {
+        const owner = this.#sets.cache.get(key)
+        return owner === undefined ? 0 : progressWaitMs(this.#kind.asSet(owner), before, after)
+      }),
     )
   }
 

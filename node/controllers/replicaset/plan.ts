@@ -1,12 +1,13 @@
 // What a ReplicaSet needs next: Pods to create or to delete, and its status. Pure.
 // Names of new Pods follow from what is known at the decision, so that a create whose answer was lost meets itself when it is
 // repeated, while a Pod that is gone never lends its name to the next.
+import { isEqual } from '../../objects/access.ts'
 import type { ReplicaSet, ReplicaSetCondition, ReplicaSetStatus } from '../../objects/generated/apps-v1.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { containsLabels } from '../../objects/pods/label-match.ts'
 import { isPodActive, isPodAvailable, isPodReady, readySinceMs } from '../../objects/pods/lifecycle.ts'
 import { nameSuffix } from '../../objects/pods/fnv.ts'
-import { podBurst } from '../limits.ts'
+import { podBurst, progressWait } from '../limits.ts'
 import { podsToDelete } from './ranking.ts'
 
 export interface ReplicaSetView {
@@ -82,4 +83,12 @@ export function nextAvailableInMs(view: ReplicaSetView): number | undefined {
   const waits = view.pods.filter(isPodActive).map((pod) => (readySinceMs(pod) ?? Number.POSITIVE_INFINITY) + minReadyMs - view.nowMs)
   const next = Math.min(...waits.filter((wait) => wait > 0))
   return Number.isFinite(next) ? next : undefined
+}
+
+/** How long the change of a Pod can wait for more of its kind. Only steps towards being ready can, and only while many Pods take them. */
+export function progressWaitMs({ status }: ReplicaSet, before: Pod, after: Pod): number {
+  const unready = (status?.replicas ?? 0) - (status?.readyReplicas ?? 0)
+  if (unready < progressWait.fewestPods || isPodReady(before) || !isPodActive(after)) return 0
+  const isClaimSame = (['uid', 'labels', 'ownerReferences'] as const).every((field) => isEqual(before.metadata[field], after.metadata[field]))
+  return isClaimSame ? Math.min(progressWait.mostMs, unready * progressWait.msPerPod) : 0
 }

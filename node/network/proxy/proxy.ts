@@ -232,10 +232,9 @@ function hostAddress(hostIP: string, podIP: string, isOwn: (address: string) => 
 export function hostPortsOf(pod: Pod, isOwn = isHere): readonly HostPortRule[] {
   const { podIP = '', podIPs = [{ ip: podIP }] } = pod.status ?? {}
   if (podIP === '' || pod.spec?.hostNetwork === true || pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') return []
-  const targets = podIPs.flatMap(({ ip }) => plainAddress(ip) ?? [])
   return (pod.spec?.containers ?? []).flatMap((container) =>
     (container.ports ?? []).flatMap(({ hostPort = 0, hostIP = '', protocol, containerPort }) =>
-      (hostPort === 0 ? [] : targets).flatMap((target) => {
+      (hostPort === 0 ? [] : podIPs).flatMap(({ ip }) => plainAddress(ip) ?? []).flatMap((target) => {
         const address = hostAddress(hostIP, target, isOwn)
         return address === undefined ? [] : [{ address, protocol: protocolOf(protocol), hostPort, backend: { address: target, port: containerPort } }]
       }),

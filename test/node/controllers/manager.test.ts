@@ -45,6 +45,19 @@ describe('controllers / manager', () => {
     assert.equal(plane.api.get<Endpoints>('/api/v1/namespaces/default/endpoints/web')?.subsets?.[0]?.addresses?.length, 3)
   })
 
+  it('counts many Pods that become ready within a second, and replaces a lost one at once', async () => {
+    plane.deploy('web', 80)
+    await plane.run()
+    await plane.run()
+    plane.api.remove(`/api/v1/namespaces/default/pods/${plane.pods()[0]?.metadata.name}`)
+    await plane.runKubelets()
+    assert.equal(plane.pods().filter(isPodReady).length, 80)
+    assert.equal(sets(plane)[0]?.status?.readyReplicas ?? 0, 0)
+    plane.clock.advance(1_000)
+    await plane.run()
+    assert.equal(plane.deployment('web')?.status?.availableReplicas, 80)
+  })
+
   it('writes nothing more once everything is as wanted', async () => {
     addService(plane)
     plane.deploy('web', 3)

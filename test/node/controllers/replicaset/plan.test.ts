@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import type { ReplicaSet } from '../../../../node/objects/generated/apps-v1.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
-import { nextAvailableInMs, planReplicas, planStatus, type ReplicaSetView } from '../../../../node/controllers/replicaset/plan.ts'
+import { nextAvailableInMs, planReplicas, planStatus, progressWaitMs, type ReplicaSetView } from '../../../../node/controllers/replicaset/plan.ts'
 import { podsToDelete } from '../../../../node/controllers/replicaset/ranking.ts'
 
 const nowMs = Date.parse('2026-01-01T01:00:00Z')
@@ -97,5 +97,21 @@ describe('controllers / replicaset / ranking', () => {
 
   it('is decided even between equals', () => {
     assert.equal(podsToDelete([pod('b'), pod('a')], 1, new Map(), nowMs)[0]?.metadata.name, 'a')
+  })
+})
+
+describe('controllers / replicaset / waiting for progress', () => {
+  const starting = pod('a', { phase: 'Pending', readyAt: '' })
+  const waitMs = (unready: number, before: Pod, after: Pod) => progressWaitMs({ ...set(500), status: { replicas: 500, readyReplicas: 500 - unready } }, before, after)
+
+  it('a Pod that becomes ready waits the longer the more are to follow, and the last ones not at all', () => {
+    assert.deepEqual([500, 20, 10, 9, 1].map((unready) => waitMs(unready, starting, pod('a'))), [1000, 300, 150, 0, 0])
+  })
+
+  it('a Pod that fails, ends, leaves the set or is ready no more never waits', () => {
+    const others = [{ labels: {} }, { uid: 'b' }, { ownerReferences: [{ apiVersion: 'v1', kind: 'Other', name: 'o', uid: 'o' }] }]
+    for (const other of others) assert.equal(waitMs(500, starting, { ...starting, metadata: { ...starting.metadata, ...other } }), 0)
+    for (const traits of [{ phase: 'Failed' }, { ending: true }]) assert.equal(waitMs(500, starting, pod('a', traits)), 0)
+    assert.equal(waitMs(500, pod('a'), starting), 0)
   })
 })
