@@ -86,6 +86,8 @@ const places = (project: string): Plugin => ({
     })
     // It looks for its compiled part beside itself.
     build.onLoad({ filter: /\/classic-level\/binding\.js$/ }, () => ({ contents: "module.exports = require('classic-level/binding.js')", loader: 'js' }))
+    // It asks V8 who calls it, for which V8 counts the lines of the whole script. Only pino's transports need the answer, and we use none.
+    build.onLoad({ filter: /\/pino\/lib\/caller\.js$/ }, () => ({ contents: 'module.exports = () => []', loader: 'js' }))
   },
 })
 
@@ -127,7 +129,7 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
   const common: BuildOptions & { metafile: true; write: false } = {
     absWorkingDir: project, outdir: join(project, linkedFolder, 'linked'), tsconfigRaw: '{}', bundle: true, platform: 'node', target: 'node24', mainFields: ['module', 'main'],
     // Native parts are files of their own, and programs too.
-    external: ['classic-level/binding.js', 'msgpackr-extract', 'koffi', 'esbuild'],
+    external: ['classic-level/binding.js', 'koffi', 'esbuild'],
     legalComments: 'none', sourcemap: 'external', sourcesContent: false, metafile: true, write: false, logLevel: 'silent',
   }
   const late = new Map<string, string>()
