@@ -4,6 +4,7 @@
 import { type EventLoopUtilization, performance } from 'node:perf_hooks'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { type Clock, every, type Timer } from '../base/clock.ts'
+import { deferCompaction } from './allocator/compaction.ts'
 import { collectAfterBurst, largeHeapBytes } from './settling.ts'
 
 const largePercent = 30
@@ -58,6 +59,8 @@ export function adaptHeapGrowth(clock: Clock): Timer {
       isCollecting = true
       collectAfterBurst(() => { isCollecting = false })
     }
+    // The collection after the burst allows it again.
+    if (looks >= looksOfWork && (burst === 'on' || isCollecting)) deferCompaction()
     before = performance.eventLoopUtilization()
   })
 }

@@ -3,6 +3,7 @@
 import { performance } from 'node:perf_hooks'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { allowCompaction } from './allocator/compaction.ts'
 import { threadsWait } from './kernel/run-queue.ts'
 import { keepCompiledCode } from './linked/kept-code.ts'
 
@@ -78,6 +79,7 @@ function collectIf(calm: Calm, collected: (() => void) | undefined): void {
  * back the room for young objects, which work has filled. It takes twice as long, so a large heap keeps that.
  */
 export function collectGarbage(): void {
+  allowCompaction()
   setFlagsFromString('--expose-gc')
   const collect: unknown = runInNewContext('gc')
   const flavor = getHeapStatistics().used_heap_size < largeHeapBytes ? 'last-resort' : 'regular'
