@@ -1,8 +1,7 @@
 // Bytes to plain values and back, by msgpack. Before the package may build anything, the bytes are walked once: every
 // length must fit what is left, nesting is bounded and extension types are refused, so a length that lies costs nothing.
 // It knows no message; codec.ts does.
-// This entry of the package comes without its native part, which every thread would load for the few short texts of a message.
-import { Packr, RESET_BUFFER_MODE } from 'msgpackr/pack'
+import { Packr, RESET_BUFFER_MODE } from 'msgpackr'
 import { MessageError } from './errors.ts'
 import { maxDepth } from './limits.ts'
 

@@ -51,7 +51,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
 
 /** Packages that a zone may use, with the reason in ARCHITECTURE.md. `protocol/` uses the codec only. */
 export const packages: { readonly [zone: string]: readonly string[] } = {
-  'protocol/message': ['msgpackr/pack'],
+  'protocol/message': ['msgpackr'],
 }
 
 /** Files that may use `node:` modules though their zone may not. */

@@ -129,7 +129,7 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
   const common: BuildOptions & { metafile: true; write: false } = {
     absWorkingDir: project, outdir: join(project, linkedFolder, 'linked'), tsconfigRaw: '{}', bundle: true, platform: 'node', target: 'node24', mainFields: ['module', 'main'],
     // Native parts are files of their own, and programs too.
-    external: ['classic-level/binding.js', 'koffi', 'esbuild'],
+    external: ['classic-level/binding.js', 'msgpackr-extract', 'koffi', 'esbuild'],
     legalComments: 'none', sourcemap: 'external', sourcesContent: false, metafile: true, write: false, logLevel: 'silent',
   }
   const late = new Map<string, string>()
