@@ -19,7 +19,8 @@ export interface PastTransaction {
 }
 
 export class History {
-  #past: PastTransaction[] = []
+  /** Empty before `#head`: what is forgotten must not stay in memory until the list is cut. */
+  #past: (PastTransaction | undefined)[] = []
   #head = 0
   #floor = 0
   #sizeBytes = 0
@@ -41,15 +42,14 @@ export class History {
 
   /** Forgets what is too old or too much at the leader's time `nowMs`; answers what was forgotten. */
   forget(nowMs: number): readonly PastTransaction[] {
-    const start = this.#head
+    const forgotten: PastTransaction[] = []
     for (let oldest = this.#past[this.#head]; oldest !== undefined; oldest = this.#past[this.#head]) {
       if (this.#sizeBytes <= historyBytes && oldest.timeMs >= nowMs - historyMs) break
-      this.#head++
+      forgotten.push(oldest)
+      this.#past[this.#head++] = undefined
       this.#sizeBytes -= sizeBytes(oldest)
       this.#floor = oldest.revision
     }
-    if (start === this.#head) return []
-    const forgotten = this.#past.slice(start, this.#head)
     if (this.#head * 2 > this.#past.length) {
       this.#past = this.#past.slice(this.#head)
       this.#head = 0
@@ -75,7 +75,7 @@ export class History {
       if (required(this.#past[middle], 'a past transaction').revision <= revision) low = middle + 1
       else high = middle
     }
-    return this.#past.slice(low)
+    return this.#past.slice(low).filter((transaction) => transaction !== undefined)
   }
 
   /** What a watch under `prefix` that has seen everything up to `revision` has missed: whole transactions, or the rest of one. */

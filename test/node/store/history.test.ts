@@ -2,6 +2,9 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { StateMachine } from '../../../protocol/state/machine.ts'
+import { collectGarbage } from '../../../node/platform/settling.ts'
+import { endOfTurn } from '../../../node/platform/turn.ts'
+import { historyMs } from '../../../node/store/limits.ts'
 import { History } from '../../../node/store/history.ts'
 import { ByteWriter } from '../../../node/store/bytes.ts'
 import { decodePast, rebuildPast, writePast } from '../../../node/store/row-codec.ts'
@@ -57,5 +60,22 @@ describe('store / history', () => {
     const stored = history.since(0).map(asStored)
     assert.equal(rebuildPast(() => undefined, stored), undefined)
     assert.equal(rebuildPast((key) => machine.keys.get(key), stored.slice(0, 1)), undefined)
+  })
+
+  it('keeps nothing in memory that it has forgotten', async function () {
+    this.timeout(60_000)
+    const machine = new StateMachine()
+    const history = new History()
+    const make = new EntryMaker()
+    const versions = Array.from({ length: 8 }, (_, timeMs) => {
+      history.add({ ...machine.apply(make.put(`${base}a`, `${timeMs}`)), timeMs })
+      return new WeakRef(machine.keys.get(`${base}a`) ?? {})
+    })
+    assert.equal(history.forget(historyMs + 3).length, 3)
+    await endOfTurn()
+    collectGarbage()
+    // The fourth change has replaced the third version.
+    assert.equal(versions.findIndex((version) => version.deref() !== undefined), 2)
+    assert.equal(history.since(history.floor).length, 5)
   })
 })
