@@ -47,6 +47,8 @@ export const shortageShare = 0.2
 export const informerShortageShare = 0.03
 /** So many batches of changes without a pause are a stream. Fewer: the steps from a new Deployment to its Pods would wait as well. */
 export const streamBatches = 20
+/** So many objects stay decoded after they were replaced, for watches that are behind the first. One that is further behind decodes them again. */
+export const replacedObjectsKept = 1_024
 /** A request that is not a watch or a stream ends after this long with 504. */
 export const requestTimeoutMs = 60_000
 /** How long a read waits for this peer to reach the version that the client has seen; then 504. */

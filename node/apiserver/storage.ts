@@ -1,5 +1,5 @@
 // The way to the agreed state: keys of objects, reads that are as fresh as the client asks, and transactions. Decoded objects
-// are shared: each revision of an object is parsed once, frozen, and forgotten with its bytes.
+// are shared: each revision of an object is parsed once, frozen, and kept in decoded-objects.ts.
 // Which conditions make a write safe is decided by the verbs; this file only carries them and explains refusals.
 import type { AgreedState, NoAgreement } from '../base/agreed-state.ts'
 import type { Clock } from '../base/clock.ts'
@@ -15,6 +15,7 @@ import { waitedTooLong } from '../store/errors.ts'
 import type { StateReader, StoredValue } from '../store/types.ts'
 import type { Transaction, TransactionResult } from '../../protocol/message/transaction.ts'
 import type { Staleness } from './call.ts'
+import { DecodedObjects } from './bodies/decoded-objects.ts'
 import { barrierTimeoutMs, commitTimeoutMs, versionWaitMs } from './limits.ts'
 import { requestTimeout, serviceUnavailable, tooLargeVersion, tooManyRequests } from './status.ts'
 
@@ -59,7 +60,7 @@ export class Storage {
   readonly store: StateReader
   readonly #deps: StorageDeps
   readonly #whole: Storage | undefined
-  readonly #decoded: WeakMap<Uint8Array, { readonly definition: ResourceDefinition; readonly object: JsonObject }>
+  readonly #decoded: DecodedObjects
   readonly #converted: WeakMap<Uint8Array, WeakMap<ResourceDefinition, JsonObject>>
   readonly #writers: Map<string, Promise<unknown>>
   /** Replicas come one after the other, in lists as in watches, and differ in little. So a new Pod shares parts with this one. */
@@ -73,7 +74,7 @@ export class Storage {
     this.#deps = deps
     this.store = deps.store
     this.#whole = whole
-    this.#decoded = whole === undefined ? new WeakMap() : whole.#decoded
+    this.#decoded = whole === undefined ? new DecodedObjects() : whole.#decoded
     this.#converted = whole === undefined ? new WeakMap() : whole.#converted
     this.#writers = whole === undefined ? new Map() : whole.#writers
   }
@@ -95,25 +96,20 @@ export class Storage {
 
   /** The object of stored bytes as the kind shows it; shared and frozen. `previous` are the bytes that they replaced. Throws ConversionNeeded. */
   decode(definition: ResourceDefinition, stored: { readonly value: Uint8Array; readonly revision: number }, previous?: Uint8Array): JsonObject {
-    const known = this.#known(definition, stored.value)
+    if (previous !== undefined) this.#decoded.replaced(previous)
+    const known = this.#decoded.get(definition, stored.value)
     if (known !== undefined) return known
-    const before = previous === undefined ? undefined : this.#known(definition, previous)
+    const before = previous === undefined ? undefined : this.#decoded.get(definition, previous)
     const isPod = definition.kind === 'Pod' && definition.group === ''
     const object = this.#parse(definition, stored, before ?? (isPod ? this.#lastPod : undefined))
     if (isPod) this.#lastPod = object
-    this.#decoded.set(stored.value, { definition, object })
+    this.#decoded.keep(definition, stored.value, object)
     return object
   }
 
   /** The same for an object that nobody will ask for again, such as one about to be replaced. It is not kept: its bytes may live for long. */
   decodeOnce(definition: ResourceDefinition, stored: Pick<StoredValue, 'value' | 'revision'>): JsonObject {
-    return this.#known(definition, stored.value) ?? this.#parse(definition, stored, undefined)
-  }
-
-  #known(definition: ResourceDefinition, bytes: Uint8Array): JsonObject | undefined {
-    const known = this.#decoded.get(bytes)
-    // Another definition may show the same bytes otherwise: another version, or a custom resource whose schema has changed.
-    return known?.definition === definition ? known.object : undefined
+    return this.#decoded.get(definition, stored.value) ?? this.#parse(definition, stored, undefined)
   }
 
   /** The object has the parts of `before` that it repeats. */

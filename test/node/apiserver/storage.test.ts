@@ -1,5 +1,6 @@
 // Reads share rounds of messages, and each still waits for one that began after it was asked (P11). They share decoded objects as well.
 import { deepEqual, equal, notEqual, rejects } from 'node:assert/strict'
+import { replacedObjectsKept } from '../../../node/apiserver/limits.ts'
 import { Storage } from '../../../node/apiserver/storage.ts'
 import { encodeObject } from '../../../node/objects/encoding.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
@@ -63,5 +64,23 @@ describe('apiserver / storage / decoding', () => {
     notEqual(read, replaced)
     deepEqual(read, replaced)
     equal(storage.decodeOnce(pods, stored), read)
+  })
+
+  it('keeps only the latest of the replaced objects, though history has the bytes of all', () => {
+    const agreed = new HeldRounds(systemClock())
+    const storage = new Storage({ store: agreed.store, agreed, clock: systemClock() })
+    const version = (revision: number) => ({ value: encodeObject({ metadata: { name: 'web', generation: revision } }), revision })
+    const untouched = version(1)
+    const kept = storage.decode(pods, untouched)
+    const versions = Array.from({ length: replacedObjectsKept + 3 }, (_, at) => version(at + 2))
+    const decoded = versions.map((stored, at) => {
+      // Two watches show each change.
+      storage.decode(pods, stored, versions[at - 1]?.value)
+      return storage.decode(pods, stored, versions[at - 1]?.value)
+    })
+    const again = versions.map((stored) => storage.decodeOnce(pods, stored))
+    deepEqual(again, decoded)
+    deepEqual(again.flatMap((object, at) => (object === decoded[at] ? [] : [at])), [0, 1])
+    equal(storage.decode(pods, untouched), kept)
   })
 })
