@@ -35,7 +35,8 @@ import { adaptHeapGrowth } from './platform/heap-growth.ts'
 import { keepShells } from './platform/processes.ts'
 import { settle } from './platform/settling.ts'
 import { deferTurbofan } from './platform/compiler/tiering.ts'
-import { trimAllocator } from './platform/allocator/trimming.ts'
+import { trimAfterBurst, trimAllocator } from './platform/allocator/trimming.ts'
+import { historyGoneMs } from './store/limits.ts'
 import { stateDamaged } from './store/errors.ts'
 import { Journal } from './store/journal/journal.ts'
 import { openStore } from './store/level-store.ts'
@@ -293,7 +294,8 @@ class Daemon {
     const { runWorks } = await import('./daemon/works.ts')
     await runWorks(deps, api, this.#options.apiPort, objects)
     settle(trim)
-    const tuning = [adaptHeapGrowth(clock), deferTurbofan(clock)]
+    const afterBurst = { rememberedMs: historyGoneMs, collected: () => void trimAfterBurst(logger.child('daemon')) }
+    const tuning = [adaptHeapGrowth(clock, afterBurst), deferTurbofan(clock)]
     for (const timer of tuning) this.#running.push({ start: () => Promise.resolve(), stop: () => Promise.resolve(timer.cancel()) })
     peer.loaded()
   }

@@ -30,21 +30,35 @@ export function heapGrowth(usedBytes: number, isInBurst: boolean): number {
  */
 export class Bursts {
   readonly #latest: number[] = []
-  #looksLeft = 0
+  readonly #looksOfMemory: number
+  #calmLooks = Number.POSITIVE_INFINITY
 
-  /** `utilization`: how busy the thread was since the last look. A burst is `over` once. */
-  look(utilization: number): 'on' | 'over' | 'none' {
+  /** `looksOfMemory`: for how many looks after a burst is over something of it is still in use. */
+  constructor(looksOfMemory = 0) {
+    this.#looksOfMemory = looksOfMemory
+  }
+
+  /** `utilization`: how busy the thread was since the last look. A burst is `over` once, and later `forgotten` once. */
+  look(utilization: number): 'on' | 'over' | 'forgotten' | 'none' {
     if (this.#latest.push(utilization) > looksOfWork) this.#latest.shift()
-    if (this.#latest.reduce((sum, one) => sum + one, 0) > busyShare * looksOfWork) this.#looksLeft = looksOfRest
-    else if (this.#looksLeft === 0) return 'none'
-    else this.#looksLeft--
-    return this.#looksLeft === 0 ? 'over' : 'on'
+    const isBusy = this.#latest.reduce((sum, one) => sum + one, 0) > busyShare * looksOfWork
+    this.#calmLooks = isBusy ? 0 : this.#calmLooks + 1
+    if (this.#calmLooks <= looksOfRest) return this.#calmLooks === looksOfRest ? 'over' : 'on'
+    return this.#calmLooks === looksOfRest + this.#looksOfMemory ? 'forgotten' : 'none'
   }
 }
 
+/** What follows a burst. */
+export interface AfterBurst {
+  /** For so long the process remembers what the burst has changed. Then that is garbage too, and a resting thread would never collect it. */
+  readonly rememberedMs: number
+  /** Called each time that its garbage was collected. */
+  readonly collected: () => void
+}
+
 /** Lets heaps grow as is right for the size of this thread's and for what it does, until it is called off. V8 has one rule for all threads. */
-export function adaptHeapGrowth(clock: Clock): Timer {
-  const bursts = new Bursts()
+export function adaptHeapGrowth(clock: Clock, after?: AfterBurst): Timer {
+  const bursts = new Bursts(Math.ceil((after?.rememberedMs ?? 0) / lookEveryMs))
   let before: EventLoopUtilization = performance.eventLoopUtilization()
   let looks = 0
   let percent = 0
@@ -55,9 +69,12 @@ export function adaptHeapGrowth(clock: Clock): Timer {
     const wanted = ++looks < looksOfWork ? 0 : heapGrowth(getHeapStatistics().used_heap_size, burst === 'on')
     if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`)
     percent = wanted
-    if (burst === 'over' && !isCollecting) {
+    if ((burst === 'over' || burst === 'forgotten') && !isCollecting) {
       isCollecting = true
-      collectAfterBurst(() => { isCollecting = false })
+      collectAfterBurst(() => {
+        isCollecting = false
+        after?.collected()
+      })
     }
     // The collection after the burst allows it again.
     if (looks >= looksOfWork && (burst === 'on' || isCollecting)) deferCompaction()

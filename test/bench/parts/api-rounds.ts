@@ -32,7 +32,10 @@ const bounds = { getsPerSecond: 4_800, patchesPerSecond: 900, createP99Ms: 150, 
 /** `share` is the part of all Pods that so many clients create. */
 const creates = [{ clients: 1, share: 0.1, perSecond: 300 }, { clients: 16, share: 0.3, perSecond: 700 }, { clients: 64, share: 0.6, perSecond: 900 }] as const
 const watches = [{ watchers: 1_000, perSecond: 10 }, { watchers: 100, perSecond: 100 }] as const
-const sizes = { full: { pods: 10_000, rounds: 3, spanMs: 4_000, meanwhileMs: 10_000, settleMs: 10_000 }, quick: { pods: 1_000, rounds: 1, spanMs: 1_000, meanwhileMs: 2_000, settleMs: 1_000 } } as const
+const sizes = {
+  full: { pods: 10_000, rounds: 3, spanMs: 4_000, meanwhileMs: 10_000, settleMs: 10_000, restMs: 60_000 },
+  quick: { pods: 1_000, rounds: 1, spanMs: 1_000, meanwhileMs: 2_000, settleMs: 1_000, restMs: 1_000 },
+} as const
 const getClients = 32
 const patchClients = 64
 /** Who asks while there are lists, and how often each of them. */
@@ -223,6 +226,15 @@ async function deletionFigure(): Promise<Figure> {
   return { name: `deletion of ${size.pods} Pods that never ran`, value: rounded((performance.now() - startMs) / 1000), unit: 's', atMost: bounds.deleteSeconds }
 }
 
+async function residentFigure(what: string, afterMs: number): Promise<Figure> {
+  const resident = (): number[] => order.peers.map(({ pid }) => residentMiB(readFileSync(`/proc/${pid}/status`, 'utf8')))
+  const atOnce = resident()
+  await wait(afterMs)
+  const later = resident()
+  say(`${what}: ${atOnce.map(Math.round).join(', ')} MiB resident; after ${afterMs / 1000} s ${later.map(Math.round).join(', ')}`)
+  return { name: `resident with ${what}, the largest`, value: rounded(Math.max(...later)), unit: 'MiB', atMost: bounds.residentMiB }
+}
+
 async function figures(): Promise<readonly Figure[]> {
   const whole = await askOnce(get.copy()(0))
   const gets = await measured(`GET, ${getClients} clients`, { template: get, clients: getClients, numberOf: () => 0, durationMs: size.spanMs }, whole, size.rounds)
@@ -240,14 +252,11 @@ async function figures(): Promise<readonly Figure[]> {
     found.push({ name: `create, ${clients} clients`, value: result.perSecond, unit: '/s', atLeast: perSecond })
     if (clients === creates.at(-1)?.clients) found.push({ name: `create, ${clients} clients, p99`, value: result.p99Ms, unit: 'ms', atMost: bounds.createP99Ms })
   }
-  await wait(size.settleMs)
-  const resident = order.peers.map(({ pid }) => residentMiB(readFileSync(`/proc/${pid}/status`, 'utf8')))
-  say(`${made} Pods: ${resident.map((one) => one.toFixed(0)).join(', ')} MiB resident`)
-  found.push({ name: `resident with ${size.pods} Pods, the largest`, value: rounded(Math.max(...resident)), unit: 'MiB', atMost: bounds.residentMiB })
+  found.push(await residentFigure(`${size.pods} Pods`, size.settleMs))
   const patches = await measured(`patch, ${patchClients} clients`, { template: patch, clients: patchClients, numberOf: anyPod, durationMs: size.spanMs }, whole, size.rounds)
   found.push({ name: `patch, ${patchClients} clients`, value: patches.perSecond, unit: '/s', atLeast: bounds.patchesPerSecond }, ...await listFigures())
   for (const { watchers, perSecond } of watches) found.push(await watchFigures(watchers, perSecond))
-  return [...found, await deletionFigure()]
+  return [...found, await residentFigure(`${size.pods} changed Pods`, size.restMs), await deletionFigure()]
 }
 
 const found = (await figures()).map((figure) => (order.isJudged ? figure : { name: figure.name, value: figure.value, unit: figure.unit, atLeast: 0 }))

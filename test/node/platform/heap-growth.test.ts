@@ -13,13 +13,17 @@ describe('platform / heap growth', () => {
 
   /** The seconds in which the answer changes, for spans of so many seconds with so much work. */
   function changes(...spans: (readonly [number, number])[]): readonly string[] {
-    const bursts = new Bursts()
+    const bursts = new Bursts(100)
     const answers = spans.flatMap(([seconds, utilization]) => Array.from({ length: seconds }, () => bursts.look(utilization)))
     return answers.flatMap((answer, at) => (answer === (answers[at - 1] ?? 'none') ? [] : [`${at + 1} ${answer}`]))
   }
 
   it('a burst begins within seconds, outlasts a pause, and is over once, after about half a minute of rest', () => {
     deepEqual(changes([15, 0], [10, 0.9], [20, 0], [5, 0.9], [60, 0]), ['18 on', '77 over', '78 none'])
+  })
+
+  it('is forgotten once, so long after the last of several bursts', () => {
+    deepEqual(changes([10, 0.9], [60, 0], [10, 0.9], [400, 0]), ['3 on', '37 over', '38 none', '73 on', '107 over', '108 none', '207 forgotten', '208 none'])
   })
 
   it('a collection or a long list now and then is no burst', () => {
