@@ -200,11 +200,14 @@ export class Informer<T extends ApiObject> {
   async #pause(failures: number, signal: AbortSignal): Promise<void> {
     const delayMs = Math.min(relistBackoffMostMs, relistBackoffBaseMs * 2 ** Math.min(failures - 1, 10))
     await new Promise<void>((resolve) => {
-      const timer = this.#deps.clock.after(delayMs, resolve)
-      signal.addEventListener('abort', () => {
+      const end = (): void => {
         timer.cancel()
+        // The signal lives as long as the informer, which may fail for days.
+        signal.removeEventListener('abort', end)
         resolve()
-      }, { once: true })
+      }
+      const timer = this.#deps.clock.after(delayMs, end)
+      signal.addEventListener('abort', end)
     })
   }
 }

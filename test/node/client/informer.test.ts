@@ -1,8 +1,10 @@
 // An informer's life on the fake API: list, watch, resume, list again after 410, frozen objects.
 // No time passes but what the manual clock gives.
 import assert from 'node:assert/strict'
+import { getEventListeners } from 'node:events'
 import { createClient } from '../../../node/client/client.ts'
 import { Informer } from '../../../node/client/informer.ts'
+import { relistBackoffMostMs } from '../../../node/client/limits.ts'
 import { configMaps } from '../../../node/client/resource-types.ts'
 import { SharedObjects } from '../../../node/client/shared-objects.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
@@ -59,6 +61,21 @@ describe('client / informer', () => {
     assert.deepEqual(held(third), held(first))
     assert.notEqual(held(third), held(first))
     await third.stop()
+  })
+
+  it('keeps nothing of its attempts while the API is away', async () => {
+    const listeners: number[] = []
+    api.send = (_request, signal?: AbortSignal) => {
+      assert.ok(signal)
+      listeners.push(getEventListeners(signal, 'abort').length)
+      return Promise.reject(new Error('away'))
+    }
+    informer.start()
+    for (let attempt = 0; attempt < 4; attempt++) {
+      await settle()
+      api.clock.advance(relistBackoffMostMs)
+    }
+    assert.deepEqual(listeners, [0, 0, 0, 0])
   })
 
   it('lists again when its version is too old, and tells what it missed', async () => {
