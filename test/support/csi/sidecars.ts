@@ -125,9 +125,10 @@ export class Sidecars {
   async #attach({ metadata, spec }: VolumeAttachment): Promise<void> {
     const { client, driver, store } = this.#deps
     const { name = '', uid } = metadata
-    const handle = this.#volumes.cache.get(spec.source.persistentVolumeName ?? '')?.spec?.csi?.volumeHandle ?? ''
+    const handle = this.#volumes.cache.get(spec.source.persistentVolumeName ?? '')?.spec?.csi?.volumeHandle
     const nodeId = this.#nodes.cache.get(spec.nodeName)?.spec.drivers.find((one) => one.name === driver)?.nodeID
-    if (nodeId === undefined) return
+    // Watches have no order among each other: the attachment may be known before its volume.
+    if (handle === undefined || nodeId === undefined) return
     const attachments = client.resource(volumeAttachments)
     await attachments.patch(name, undefined, { metadata: { uid, finalizers: [this.#attacherFinalizer], annotations: { 'csi.alpha.kubernetes.io/node-id': nodeId } } })
     const others = store.attached(handle).filter((one) => one !== nodeId)
