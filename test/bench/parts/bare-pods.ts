@@ -15,10 +15,12 @@ export interface BareCost {
   readonly busySeconds: number
 }
 
+/** The programs write to a file, since a container would keep a pipe open. */
 const makeOne = `set -e
+trap '[ $? = 0 ] || cat "$1/said" >&2' EXIT
 ip netns add "bench-$1"
-CNI_COMMAND=ADD CNI_CONTAINERID="bench-$1" CNI_NETNS="/run/netns/bench-$1" CNI_IFNAME=eth0 CNI_PATH="$PLUGINS" "$PLUGINS/bridge" < network.json > /dev/null
-for part in sandbox main; do "$RUNC" --root /run/${folder} run --detach --bundle "$1" "bench-$1-$part" < /dev/null > /dev/null 2>&1; done`
+CNI_COMMAND=ADD CNI_CONTAINERID="bench-$1" CNI_NETNS="/run/netns/bench-$1" CNI_IFNAME=eth0 CNI_PATH="$PLUGINS" "$PLUGINS/bridge" < network.json > "$1/said"
+for part in sandbox main; do "$RUNC" --root /run/${folder} run --detach --bundle "$1" "bench-$1-$part" < /dev/null > "$1/said" 2>&1; done`
 
 const removeOne = `for part in sandbox main; do "$RUNC" --root /run/${folder} delete --force "bench-$1-$part"; done
 CNI_COMMAND=DEL CNI_CONTAINERID="bench-$1" CNI_NETNS="/run/netns/bench-$1" CNI_IFNAME=eth0 CNI_PATH="$PLUGINS" "$PLUGINS/bridge" < network.json
