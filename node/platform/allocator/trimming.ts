@@ -1,5 +1,5 @@
 // Has glibc give back what is free between the pieces that are in use, see malloc_trim(3). By itself it gives back only the ends of its arenas,
-// and V8's compilers leave 10 to 16 MiB of holes in them, a burst of writes over 100. Node has no call for that, so a package makes it.
+// and V8's compilers leave 10 to 16 MiB of holes in them, a burst of writes about 100. Node has no call for that, so a package makes it.
 import { setTimeout } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import type { Logger } from '../../base/logger.ts'
