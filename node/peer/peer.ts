@@ -64,6 +64,7 @@ export class Peer implements Startable {
   readonly rotation: Rotation
   readonly comparison: StateComparison
   readonly copies: KeyCopies
+  readonly role: OwnRole
   readonly #deps: PeerDeps
   readonly #settings: PeerSettings
   readonly #snapshots: SnapshotDesk
@@ -79,7 +80,6 @@ export class Peer implements Startable {
   readonly #guest: Guest | undefined
   /** For guests, on a full peer. */
   readonly #guestDesk: GuestDesk | undefined
-  readonly #role: OwnRole
   readonly #hearsay: Hearsay
   #follower: PeerFollower | undefined
   #link: Link<Order, Report> | undefined
@@ -130,11 +130,11 @@ export class Peer implements Startable {
       store, clock, ask, commit, leader: () => this.status()?.leader, barrier: (timeoutMs) => this.agreed.barrier(timeoutMs),
       guests: () => (this.status()?.leader === self ? this.#others.liveGuests() : []),
     }) : undefined
-    this.#role = new OwnRole({ clock, peers: this.#fullPeers, changed: (role) => void this.#takeRole(role) }, file.role)
+    this.role = new OwnRole({ clock, peers: this.#fullPeers, changed: (role) => void this.#takeRole(role) }, file.role)
     this.copies = new KeyCopies(clock)
     this.#hearsay = new Hearsay({
       logger, peers: () => this.#peers, others: this.#others, copies: this.copies, leader: () => this.status()?.leader, hadQuorum: () => this.#hadQuorum,
-      removed: (toldBy) => this.#wasRemoved(toldBy), failed: (error) => this.#fail(error), otherRole: () => void this.#role.doubt(),
+      removed: (toldBy) => this.#wasRemoved(toldBy), failed: (error) => this.#fail(error), otherRole: () => void this.role.doubt(),
     })
     this.takeover = new Takeover({
       store, clock, ask, leader: () => this.status()?.leader, send: (order) => this.#link?.send(order), barrier: (timeoutMs) => this.agreed.barrier(timeoutMs),
@@ -381,7 +381,7 @@ export class Peer implements Startable {
     const changed = JSON.stringify(system.peers) !== JSON.stringify(this.#peers)
     this.#peers = system.peers
     this.members.agreed(system.peers)
-    if ((system.peers.find(({ peer }) => peer === this.peerId)?.role ?? this.identity.file.role) !== this.identity.file.role) void this.#role.doubt()
+    if ((system.peers.find(({ peer }) => peer === this.peerId)?.role ?? this.identity.file.role) !== this.identity.file.role) void this.role.doubt()
     if (changed && system.peers.length > 0) this.#remember(system.peers)
     this.#noteLevel()
     if (!changed) return
@@ -485,7 +485,7 @@ export class Peer implements Startable {
     this.agreed.stop()
     this.#guest?.end('stopped')
     this.#guestDesk?.stop()
-    this.#role.stop()
+    this.role.stop()
     this.#asking.stop()
     this.takeover.stop()
     this.works.stop()

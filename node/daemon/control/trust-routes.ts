@@ -2,6 +2,7 @@
 import { peerRole } from '../../../protocol/base/roles.ts'
 import { guestLevel } from '../../../protocol/message/limits.ts'
 import { delay } from '../../base/clock.ts'
+import { noAgreement } from '../../peer/errors.ts'
 import { deleteInvitation, invite, listInvitations, manageTimeoutMs } from '../../peer/joining/invitations.ts'
 import type { RemovalDeps } from '../../peer/joining/removal.ts'
 import { changeTrust } from '../../peer/joining/trust-change.ts'
@@ -11,7 +12,7 @@ import { levelLookMs, newClusterLevelMs } from '../limits.ts'
 import { type ControlRoutes, fieldOf } from './control-server.ts'
 
 export interface TrustParts {
-  readonly peer: Pick<Peer, 'agreed' | 'identity' | 'keys'>
+  readonly peer: Pick<Peer, 'agreed' | 'identity' | 'keys' | 'role'>
   readonly manage: RemovalDeps
 }
 
@@ -39,7 +40,11 @@ export function trustRoutes({ peer, manage }: TrustParts): ControlRoutes {
       if (typeof trusted !== 'boolean') throw new RangeError('`trusted` is true or false')
       // If this copy takes the machine for a guest, nothing is written that could be refused; so the copy must not be old.
       await peer.agreed.barrier(manageTimeoutMs)
-      await changeTrust({ ...manage, keys: peer.keys }, argument, trusted)
+      await changeTrust({ ...manage, keys: peer.keys }, argument, trusted).catch((error: unknown) => {
+        // The others send a guest no entries, so a peer that makes itself one may hear of its new role instead of the answer.
+        const isDone = !trusted && argument === peer.identity.file.name && peer.role.confirmed === 'guest'
+        if (!isDone || !noAgreement.is(error)) throw error
+      })
     },
   }
 }

@@ -22,7 +22,7 @@ export interface OwnRoleDeps {
 
 export class OwnRole {
   readonly #deps: OwnRoleDeps
-  readonly #role: PeerRole
+  #role: PeerRole
   #isAsking = false
   #isOver = false
   #again: Timer | undefined
@@ -31,6 +31,11 @@ export class OwnRole {
   constructor(deps: OwnRoleDeps, role: PeerRole) {
     this.#deps = deps
     this.#role = role
+  }
+
+  /** As what this machine runs, or the other role that a full peer has confirmed since. */
+  get confirmed(): PeerRole {
+    return this.#role
   }
 
   /** Somebody, or the own table, says that it has another role. */
@@ -49,6 +54,7 @@ export class OwnRole {
     }
     this.#isAsking = false
     if (role === this.#role) return
+    this.#role = role
     this.stop()
     changed(role)
   }

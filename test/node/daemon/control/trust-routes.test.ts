@@ -1,10 +1,14 @@
 // Invitations of guests and changes of trust through the control socket's routes, on real peers.
-import { deepEqual, match, rejects } from 'node:assert/strict'
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import type { ControlRoutes } from '../../../../node/daemon/control/control-server.ts'
 import { trustRoutes } from '../../../../node/daemon/control/trust-routes.ts'
 import { noAgreement, peerUnknown } from '../../../../node/peer/errors.ts'
+import { agreedLevel } from '../../../../node/peer/writes/feature-levels.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
+import { guestLevel } from '../../../../protocol/message/limits.ts'
+import type { Transaction } from '../../../../protocol/message/transaction.ts'
 import { ask } from '../../../support/control-call.ts'
+import { eventually } from '../../../support/eventually.ts'
 import { TestCluster, type TestPeer } from '../../../support/peers.ts'
 
 describe('daemon / trust routes', () => {
@@ -45,5 +49,36 @@ describe('daemon / trust routes', () => {
     await revoke()
     await cluster.kill('ant')
     await rejects(revoke(), noAgreement.is)
+  })
+})
+
+describe('daemon / trust routes / a peer makes itself a guest and gets no answer', function () {
+  this.timeout(60_000)
+  const cluster = new TestCluster()
+  before(async () => {
+    const { store } = await cluster.init('ant')
+    await cluster.join('bee', 'ant')
+    await eventually('guests are known', () => agreedLevel(store) >= guestLevel, 20_000)
+  })
+  after(() => cluster.end())
+
+  function revoke(meanwhile: (transaction: Transaction) => unknown) {
+    const { store, peer } = cluster.get('bee')
+    const commit = async (transaction: Transaction) => {
+      await meanwhile(transaction)
+      throw noAgreement.make({ reason: 'maybe' })
+    }
+    return ask(trustRoutes({ peer, manage: { store, clock: systemClock(), commit, voters: () => peer.voters() } }), 'PUT /peers/*', { argument: 'bee', body: { trusted: false } })
+  }
+
+  it('fails if nobody confirms the change', () => rejects(revoke(() => undefined), noAgreement.is))
+
+  it('succeeds if it is told its new role', async () => {
+    await revoke(async (transaction) => {
+      await cluster.get('ant').peer.commit(transaction, 10_000)
+      await eventually('bee starts again', () => cluster.restarts.length > 0, 20_000)
+      await Promise.all(cluster.restarts)
+    })
+    equal(cluster.get('bee').peer.identity.file.role, 'guest')
   })
 })
