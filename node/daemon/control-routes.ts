@@ -19,7 +19,7 @@ import { backupRoutes } from './control/backup-routes.ts'
 import type { ClusterAccess } from './cluster-access.ts'
 import { type ControlRoutes, fieldOf } from './control/control-server.ts'
 import { dashboardToken } from './control/dashboard-access.ts'
-import { alreadyMember, otherPeerFailed, peerHoldsVolumes, peerLives } from './errors.ts'
+import { alreadyMember, otherPeerFailed, peerHoldsVolumes, peerLives, removesItself } from './errors.ts'
 import { stateOf } from './control/fresh-routes.ts'
 import { forgetNode } from './leaving.ts'
 import { dashboardTokenSeconds, imageSendTimeoutMs } from './limits.ts'
@@ -95,11 +95,13 @@ const readyNodes = ({ access }: MemberParts): readonly string[] =>
 /**
  * Takes a peer that is gone out of the API and out of the agreed table, and has the keys replaced that are on its disk. An authority from
  * before its certificates for people were noted goes on: its end would end them all, so people say when. Throws SHOAL_PEER_UNKNOWN,
- * SHOAL_PEER_LIVES.
+ * SHOAL_PEER_LIVES, SHOAL_REMOVES_ITSELF.
  */
 async function remove(parts: MemberParts, name: string, { isForced, keepsKeys }: { readonly isForced: boolean; readonly keepsKeys: boolean }): Promise<RemovalView> {
   const state = statusOf(parts).peers.find((peer) => peer.name === name)?.state
   if ((state === 'alive' || state === 'suspect') && !isForced) throw peerLives.make({ peer: name })
+  // Nobody hears a removed peer, so its Node would stay. The last peer is refused for being the last.
+  if (name === parts.name && !isLastPeer(readPeers(parts.store), name)) throw removesItself.make({ peer: name })
   const held = readHeld(parts.store)
   const rotates = await removePeer(parts.manage, name, keepsKeys ? undefined : { newKeys: parts.peer.keys.notesIssued() })
   await forgetNode(parts.client, name)

@@ -99,6 +99,12 @@ export const peerLives = defineError<{ peer: string }>({
   remedy: 'Nothing was changed. `shoal leave` on that machine lets it go in good order: its Pods move first, and volumes are looked after. Otherwise wait until `shoal status` calls it dead, or add --force.',
 })
 
+export const removesItself = defineError<{ peer: string }>({
+  code: 'SHOAL_REMOVES_ITSELF',
+  message: ({ peer }) => `${peer} was asked to remove itself, and a removed peer cannot finish that`,
+  remedy: 'Nothing was changed. Run `shoal leave` on this machine, or this command on another one. In a cluster of `shoal up`, name another one with --peer.',
+})
+
 export const volumePeerLives = defineError<{ claim: string; peer: string }>({
   code: 'SHOAL_VOLUME_PEER_LIVES',
   message: ({ claim, peer }) => `the volume of ${claim} lies on ${peer}, which is alive: its data is there`,

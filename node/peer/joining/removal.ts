@@ -52,7 +52,7 @@ export interface Loss {
 }
 
 /**
- * Removes the peer of this name; answers whether the keys of the cluster are replaced for that. Throws SHOAL_PEER_UNKNOWN, SHOAL_LAST_PEER,
+ * Removes another peer by its name; answers whether the keys of the cluster are replaced for that. Throws SHOAL_PEER_UNKNOWN, SHOAL_LAST_PEER,
  * SHOAL_VOTE_NEEDED, SHOAL_NO_AGREEMENT.
  */
 export async function removePeer(deps: RemovalDeps, name: string, loss?: Loss): Promise<boolean> {

@@ -11,7 +11,7 @@ import { nodes, services } from '../../../node/client/resource-types.ts'
 import { ClusterAccess } from '../../../node/daemon/cluster-access.ts'
 import { type MemberParts, memberRoutes } from '../../../node/daemon/control-routes.ts'
 import type { ControlRoutes } from '../../../node/daemon/control/control-server.ts'
-import { alreadyMember, peerLives } from '../../../node/daemon/errors.ts'
+import { alreadyMember, peerLives, removesItself } from '../../../node/daemon/errors.ts'
 import { invitationUnknown } from '../../../node/identity/errors.ts'
 import { agreedLevel } from '../../../node/peer/writes/feature-levels.ts'
 import { lastPeer, peerUnknown } from '../../../node/peer/errors.ts'
@@ -85,15 +85,17 @@ describe('daemon / control routes / member', () => {
 
   it('removes no unknown peer, and lets the last one not leave', async () => {
     await rejects(ask(routes, 'DELETE /peers/*', { argument: 'dog' }), peerUnknown.is)
+    await rejects(ask(routes, 'DELETE /peers/*', { argument: 'ant', query: 'force=true' }), lastPeer.is)
     await rejects(ask(routes, 'POST /leave'), lastPeer.is)
     timers.advance(60_000)
     equal(left, 0)
   })
 
-  it('removes a live peer only when forced; that one may leave then, with nothing to hand over', async () => {
+  it('removes a live peer only when forced, and never itself; that one may leave then, with nothing to hand over', async () => {
     const { store, peer } = await cluster.join('bee', 'ant')
     await eventually('ant knows bee', () => parts.peer.peers().length === 2)
     await rejects(ask(routes, 'DELETE /peers/*', { argument: 'bee' }), peerLives.is)
+    await rejects(ask(routes, 'DELETE /peers/*', { argument: 'ant', query: 'force=true' }), removesItself.is)
     await ask(routes, 'DELETE /peers/*', { argument: 'bee', query: 'force=true' })
     await eventually('bee knows', () => peer.removed())
     await ask(memberRoutes({ ...parts, store, peer, name: 'bee' }), 'POST /leave')

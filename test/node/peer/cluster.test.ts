@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
 import { noAgreement, onlyLogDamaged, voteNeeded } from '../../../node/peer/errors.ts'
-import { removePeer } from '../../../node/peer/joining/removal.ts'
+import { removePeer, removeSelf } from '../../../node/peer/joining/removal.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { createMetrics } from '../../../node/telemetry/metrics.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -155,9 +155,10 @@ describe('peer / two', function () {
     await cluster.join('bee', 'ant')
     const { peer, store } = cluster.get('ant')
     await eventually('a standby', () => peer.status()?.configuration.learners.length === 1, 20_000)
-    await removePeer({ store, clock: systemClock(), commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters() }, 'ant')
+    await removeSelf({ store, clock: systemClock(), commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters() }, 'ant', () => peer.removed())
     await cluster.stop('ant')
     assert.equal((await cluster.get('bee').peer.agreed.commit(put('alone'), 15_000)).kind, 'applied')
+    assert.deepEqual(cluster.get('bee').peer.peers().map(({ name }) => name), ['bee'])
   })
 
   it('nobody is removed whose vote nobody can take over', async () => {
