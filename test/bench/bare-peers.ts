@@ -6,6 +6,7 @@ import { constants, setPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { LoadOptions, LoadResult } from './load.ts'
 import type { PeerAnswer, PeerReport, PeerRequest, PeerStart } from './peer-process.ts'
+import { reservePort } from '../support/ports.ts'
 
 const script = join(import.meta.dirname, 'peer-process.ts')
 const pollMs = 20
@@ -125,8 +126,9 @@ export class BarePeers {
   async add(aside = false): Promise<BarePeer> {
     const invitation = this.peers.length === 0 ? undefined : await this.first.ask({ kind: 'invite' })
     if (invitation !== undefined && typeof invitation !== 'string') throw new Error('no invitation')
+    const listen = [`/ip4/127.0.0.1/tcp/${await reservePort()}`]
     const name = `peer-${++this.#starts}`
-    const start = { directory: join(this.root, name), name, listen: ['/ip4/127.0.0.1/tcp/0'], invitation, maxVoters: this.#maxVoters, seed: this.#starts }
+    const start = { directory: join(this.root, name), name, listen, invitation, maxVoters: this.#maxVoters, seed: this.#starts }
     return this.#run(start, aside)
   }
 

@@ -2,12 +2,12 @@
 // with fsync as etcd comes, without TLS (Shoal's peers encrypt), and one process that loads them. When etcd is missing it says what to install.
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { accessSync, constants, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import type { EtcdLoad } from './etcd-client.ts'
 import { type LoadResult } from './load.ts'
 import { timeUsed } from './parts/processor-time.ts'
+import { reservePort } from '../support/ports.ts'
 
 const startMs = 20_000
 const msPerTick = 10
@@ -22,19 +22,6 @@ export function findProgram(name: string): string | undefined {
       return false
     }
   })
-}
-
-/** Ports of the loopback that were free a moment ago. */
-export async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer())
-  const ports = await Promise.all(servers.map((server) => new Promise<number>((resolve) => {
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address()
-      resolve(typeof address === 'object' && address !== null ? address.port : 0)
-    })
-  })))
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))))
-  return ports
 }
 
 export class Etcd {
@@ -57,7 +44,7 @@ export class Etcd {
     const binary = findProgram('etcd')
     if (binary === undefined) throw new Error('etcd is not installed, and there is nothing to compare with: apt-get install etcd-server')
     const root = mkdtempSync(join(tmpdir(), 'shoal-bench-etcd-'))
-    const ports = await freePorts(names.length * 2)
+    const ports = await Promise.all(Array.from({ length: names.length * 2 }, reservePort))
     const peerUrl = (at: number): string => `http://127.0.0.1:${ports[at] ?? 0}`
     const endpoints = names.map((_, at) => `127.0.0.1:${ports[names.length + at] ?? 0}`)
     const initial = names.map((name, at) => `${name}=${peerUrl(at)}`).join(',')

@@ -31,6 +31,7 @@ import { createEngine } from '../../protocol/engine/engine.ts'
 import { createGuestEngine } from '../../protocol/engine/guest.ts'
 import { guestLevel } from '../../protocol/message/limits.ts'
 import { eventually } from './eventually.ts'
+import { reservePort } from './ports.ts'
 
 /** How far the peers' wall clocks are ahead of the machine's, for tests of what time does; threads keep the machine's. */
 const aheadMs = { now: 0 }
@@ -38,7 +39,6 @@ const system = systemClock()
 const clock: Clock = { ...system, wallMs: () => system.wallMs() + aheadMs.now }
 /** Nothing that was said stays on its way for longer on one machine. */
 const damagedQuietMs = 3_000
-const listen = ['/ip4/127.0.0.1/tcp/0']
 
 export const oneDay: InvitationTerms = { lifeMs: 86_400_000, uses: 100, role: 'peer' }
 
@@ -121,14 +121,15 @@ export class TestCluster {
     directory.dropCondemnedState()
     const keeps = keptBy(directory.read().file.role)
     const store = await openStore({ clock, logger, metrics: noMetrics }, { directory: directory.state, ...(keeps === undefined ? {} : { keeps }) })
+    const listen = this.#addresses.get(name) ?? [`/ip4/127.0.0.1/tcp/${await reservePort()}`]
+    this.#addresses.set(name, listen)
     const start: PeerDeps['thread'] = this.#threads ? (core, ended) => new PeerThread().start(core, ended) : inline(logger, this.#metrics)
     const peer = new Peer({ store, directory, clock, logger, metrics: this.#metrics, thread: start, failed: (error) => this.#failed(name, error, logger), recover: () => { this.recovering.add(name) }, roleChanged: () => this.#restart(name) }, {
-      listen: this.#addresses.get(name) ?? listen, advertise: [], maxVoters: this.#maxVoters, works: ['controllers', 'scheduler'], seed: 1 + this.#starts++, version: 'test', featureLevel,
+      listen, advertise: [], maxVoters: this.#maxVoters, works: ['controllers', 'scheduler'], seed: 1 + this.#starts++, version: 'test', featureLevel,
     })
     const made = { name, directory, store, peer }
     this.peers.set(name, made)
     await peer.start()
-    this.#addresses.set(name, peer.addresses())
     return made
   }
 

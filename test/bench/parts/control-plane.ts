@@ -6,8 +6,9 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { testCertificates } from '../../support/test-certificates.ts'
-import { Etcd, findProgram, freePorts } from '../etcd.ts'
+import { Etcd, findProgram } from '../etcd.ts'
 import type { Address } from './raw-client.ts'
+import { reservePort } from '../../support/ports.ts'
 
 const host = '127.0.0.1'
 
@@ -63,7 +64,7 @@ export async function startControlPlane({ replicas, controllers }: ControlPlaneS
   const loops = controllers ? ['kube-controller-manager', 'kube-scheduler'].map(programOf) : []
   const etcd = await Etcd.start(replicas)
   const folder = mkdtempSync(join(tmpdir(), 'shoal-bench-kubernetes-'))
-  const ports = await freePorts(replicas)
+  const ports = await Promise.all(Array.from({ length: replicas }, reservePort))
   await writeIdentities(folder, ports[0] ?? 0)
   const children: ChildProcess[] = []
   const start = (file: string, flags: readonly string[]): number => {

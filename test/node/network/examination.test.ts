@@ -1,7 +1,8 @@
 // What `shoal doctor` says of closed ports and firewalls.
 import { deepEqual, equal } from 'node:assert/strict'
-import { createServer, type AddressInfo } from 'node:net'
+import { createServer } from 'node:net'
 import { findings, isTaken, waysFrom } from '../../../node/network/examination.ts'
+import { reservePort } from '../../support/ports.ts'
 
 const node = (name: string, number: number, status = 'True'): Parameters<typeof waysFrom>[1][number] => ({
   metadata: { name }, spec: { podCIDR: `10.244.${number}.0/24` },
@@ -24,8 +25,8 @@ describe('network / examination', () => {
 
   it('a port is open when somebody takes a connection', async () => {
     const server = createServer()
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-    const { port } = server.address() as AddressInfo
+    const port = await reservePort()
+    await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve))
     equal(await isTaken({ address: '127.0.0.1', port }), true)
     await new Promise((resolve) => server.close(resolve))
     equal(await isTaken({ address: '127.0.0.1', port }), false)

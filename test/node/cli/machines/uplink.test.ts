@@ -6,6 +6,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Uplink } from '../../../../node/cli/machines/uplink.ts'
+import { reservePort } from '../../../support/ports.ts'
 
 describe('cli / machines / uplink', () => {
   let folder: string
@@ -20,9 +21,8 @@ describe('cli / machines / uplink', () => {
     path = join(folder, 'u')
     servers = addresses.map((address) => createServer((socket) => socket.on('error', () => undefined).write(address)))
     const [first, second] = servers
-    await new Promise<void>((resolve) => first?.listen(0, addresses[0], resolve))
-    const bound = first?.address()
-    const port = bound !== null && typeof bound === 'object' ? bound.port : 0
+    const port = await reservePort()
+    await new Promise<void>((resolve) => first?.listen(port, addresses[0], resolve))
     await new Promise<void>((resolve) => second?.listen(port, addresses[1], resolve))
     uplink = new Uplink(() => addresses, port)
     close = await uplink.listen(path)

@@ -1,11 +1,12 @@
 // Real connections through a guest: which full peer they reach, what passes, and how they end.
 import { equal, ok } from 'node:assert/strict'
 import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
+import { connect, createServer, type Server, type Socket } from 'node:net'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { ApiPassage } from '../../../../node/daemon/guests/api-passage.ts'
 import { passagesOfOneMost } from '../../../../node/daemon/limits.ts'
 import { eventually } from '../../../support/eventually.ts'
+import { reservePort } from '../../../support/ports.ts'
 
 const guest = '127.0.0.1'
 const [first, second] = ['127.0.0.2', '127.0.0.3'] as const
@@ -27,11 +28,10 @@ describe('daemon / api passage', () => {
     })
     servers.push(server)
     await once(server.listen(port, host), 'listening')
-    port = (server.address() as AddressInfo).port
   }
 
   beforeEach(async () => {
-    port = 0
+    port = await reservePort()
     await serve(first)
     await serve(second)
     hosts = [first, second]

@@ -7,6 +7,7 @@ import { createServer, type Server } from 'node:net'
 import packet from 'dns-packet'
 import { DnsUpstreams } from '../../../../node/network/dns/upstreams.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
+import { reservePort } from '../../../support/ports.ts'
 
 // Addresses of the loopback that nothing else uses, so that a port chosen at one is free at the others.
 const [silent, speaking, other] = ['127.0.0.61', '127.0.0.62', '127.0.0.63'] as const
@@ -69,7 +70,7 @@ describe('network / dns / upstreams', () => {
   })
 
   it('fetches the whole of a cut answer for an asker that takes it', async () => {
-    const { port } = await resolver(speaking, 0, answerOf('192.0.2.7', packet.TRUNCATED_RESPONSE))
+    const { port } = await resolver(speaking, await reservePort(), answerOf('192.0.2.7', packet.TRUNCATED_RESPONSE))
     tcp = createServer((socket) => socket.once('data', (asked) => {
       const whole = answerOf('192.0.2.9')
       const length = Buffer.alloc(2)

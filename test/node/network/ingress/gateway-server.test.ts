@@ -9,6 +9,7 @@ import { createAuthority } from '../../../../node/identity/ca.ts'
 import type { GatewayRule, Share } from '../../../../node/network/ingress/gateway-table.ts'
 import { IngressServer } from '../../../../node/network/ingress/server.ts'
 import { eventually } from '../../../support/eventually.ts'
+import { reservePort } from '../../../support/ports.ts'
 
 describe('network / ingress / gateway server', () => {
   const closed: number[] = []
@@ -28,14 +29,6 @@ describe('network / ingress / gateway server', () => {
     let body = ''
     for await (const chunk of answer) body += String(chunk)
     return { status: answer.statusCode ?? 0, headers: answer.headers, body }
-  }
-  async function freePort(): Promise<number> {
-    const server = createServer().listen(0)
-    await once(server, 'listening')
-    const port = portOf(server)
-    server.close()
-    await once(server, 'close')
-    return port
   }
 
   before(async () => {
@@ -95,7 +88,7 @@ describe('network / ingress / gateway server', () => {
       incoming.on('end', () => heard.push(`${incoming.method} ${incoming.url} ${body.length}`))
     }).listen(0, '127.0.0.1')
     await once(second, 'listening')
-    const gone = await freePort()
+    const gone = await reservePort()
     const mirror = (port: number, part = 1) => ({ part, target: { service: 'default/second', isHttp2: false, backends: [{ address: '127.0.0.1', port }] } })
     use([rule('/', { target: target(), mirrors: [mirror(portOf(second)), mirror(gone), mirror(portOf(second), 0)] })])
     equal((await ask('/a')).status, 200)
@@ -117,7 +110,7 @@ describe('network / ingress / gateway server', () => {
     deepEqual([(await ask('/silent')).status, (await ask('/')).status], [504, 200])
   })
   it('listens on further ports while a Gateway wants them, with their own certificate, also for clients that name no host', async () => {
-    const [plain, secure] = [await freePort(), await freePort()]
+    const [plain, secure] = [await reservePort(), await reservePort()]
     const authority = await createAuthority('one', Date.now())
     const certificate = { hosts: [''], ingress: 'default/g', secret: 'default/pair', isGateway: true, certificate: authority.certificate, key: authority.privateKey, port: secure }
     use([rule('/', { target: target() })], [{ port: plain, isEncrypted: false }, { port: secure, isEncrypted: true }], [certificate])

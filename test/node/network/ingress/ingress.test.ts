@@ -12,6 +12,7 @@ import { Ingress } from '../../../../node/network/ingress/ingress.ts'
 import { ranked } from '../../../../node/objects/services/announcer.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { FakeApi, settle } from '../../../support/fake-api.ts'
+import { reservePort } from '../../../support/ports.ts'
 
 const pem = (what: string): string => Buffer.from(`-----BEGIN ${what}-----\nAAAA\n-----END ${what}-----\n`).toString('base64')
 const members = ['a', 'b'].map((name): MemberView => ({ name, peerId: name, state: 'alive', sinceMs: 0 }))
@@ -21,10 +22,9 @@ const membership: MembershipView = { members: () => (asked++, members), onChange
 
 /** A backend, a free port for the proxy, and how to wait for its answer. */
 async function site() {
-  const [web, free] = [createWebServer((_request, answer) => answer.end()).listen(0, '127.0.0.1'), createServer().listen(0)]
-  await Promise.all([once(web, 'listening'), once(free, 'listening')])
-  const { port } = free.address() as AddressInfo
-  await once(free.close(), 'close')
+  const web = createWebServer((_request, answer) => answer.end()).listen(0, '127.0.0.1')
+  await once(web, 'listening')
+  const port = await reservePort()
   const answers = (status: number, path = '/'): Promise<boolean> =>
     eventually(`answer ${status}`, async () => (await fetch(`http://127.0.0.1:${port}${path}`, { method: 'HEAD' })).status === status)
   return { web, port, answers }

@@ -10,6 +10,7 @@ import { createAuthority } from '../../../../node/identity/ca.ts'
 import { IngressServer } from '../../../../node/network/ingress/server.ts'
 import { ingressTimes } from '../../../../node/network/ingress/times.ts'
 import type { Route, ServedCertificate } from '../../../../node/network/ingress/routing.ts'
+import { reservePort } from '../../../support/ports.ts'
 
 interface Answer {
   readonly status: number
@@ -77,10 +78,7 @@ describe('network / ingress / server', () => {
     sockets.on('connection', (socket) => socket.on('message', (data: Buffer) => socket.send(`heard ${data.toString()}`)))
     backend.listen(0, '127.0.0.1')
     await once(backend, 'listening')
-    const gone = createServer().listen(0, '127.0.0.1')
-    await once(gone, 'listening')
-    closed = portOf(gone)
-    gone.close()
+    closed = await reservePort()
     proxy = new IngressServer(({ hosts }) => broken.push(hosts))
     await proxy.start({ http: 0, https: 0 })
   })

@@ -10,6 +10,7 @@ import { createAuthority, createPrivateKeyPem } from '../../../../node/identity/
 import { createCsr, issueCertificate, servingRequest } from '../../../../node/identity/certificates.ts'
 import { IngressServer } from '../../../../node/network/ingress/server.ts'
 import { isIpv6On } from '../../../../node/platform/ipv6.ts'
+import { reservePort } from '../../../support/ports.ts'
 
 const bytes = (text: string): Buffer => Buffer.from(text)
 const asIs = (value: Buffer): Buffer => value
@@ -71,10 +72,7 @@ describe('network / ingress / sessions', () => {
       },
     })
     port = await bind('127.0.0.1')
-    const gone = createServer().listen(0, '127.0.0.1')
-    await once(gone, 'listening')
-    closed = (gone.address() as AddressInfo).port
-    gone.close()
+    closed = await reservePort()
     proxy = new IngressServer(() => undefined)
     await proxy.start({ http: 0, https: 0 })
     client = new Client(`127.0.0.1:${proxy.ports().https}`, credentials.createSsl(bytes(authority.certificate)), { 'grpc.ssl_target_name_override': 'grpc.test', 'grpc.default_authority': 'grpc.test' })
