@@ -208,10 +208,11 @@ export class TestCluster {
     return new Set([...this.peers.values()].map(({ store }) => `${store.appliedIndex()} ${store.hash()}`)).size === 1
   }
 
-  /** The one peer that leads and has a majority; waits for it. */
+  /** The one peer that leads and has a majority; waits for it, and until it has applied the end of its log, which it commits only as leader. */
   async leader(): Promise<TestPeer> {
     const find = (): TestPeer | undefined => [...this.peers.values()].find(({ peer }) => peer.status()?.role === 'leader' && peer.agreed.quorum())
     await eventually('a leader', () => find() !== undefined)
+    await find()?.peer.agreed.barrier(10_000)
     return find() ?? this.leader()
   }
 

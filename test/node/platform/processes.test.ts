@@ -1,6 +1,6 @@
 // Programs run to their end: what they say, how they end, and what happens to those that do not start or do not end.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import { existsSync, readFileSync, realpathSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { keepShells, runCommand } from '../../../node/platform/processes.ts'
@@ -37,13 +37,19 @@ describe('platform / processes', () => {
 
   it('does not wait for what cannot be killed', async () => {
     // As a program that hangs in the kernel, one in a session of its own keeps the pipe open.
-    const words = ['-c', 'echo begun; setsid sleep 3 & sleep 60'] as const
+    const folder = mkdtempSync(join(tmpdir(), 'shoal-unkillable-'))
+    const words = (mark: string) => ['-c', `echo begun; setsid sh -c ': > "$0"; sleep 10' "$0" & sleep 60`, join(folder, mark)]
     const release = keepShells()
-    const startedMs = performance.now()
-    const results = await Promise.all([runCommand('sh', words, { timeoutMs: 100 }), runCommand('sh', words, { timeoutMs: 100, cwd: '/' })])
+    const end = new AbortController()
+    const running = [runCommand('sh', words('by-shell'), { signal: end.signal }), runCommand('sh', words('by-node'), { signal: end.signal, cwd: '/' })]
+    await eventually('both have left their session', () => readdirSync(folder).length === 2)
+    const killedMs = performance.now()
+    end.abort()
+    const results = await Promise.all(running)
     release()
+    rmSync(folder, { recursive: true })
     deepEqual(results.map(({ status, stdout }) => [status, stdout]), [[137, 'begun\n'], [137, 'begun\n']])
-    ok(performance.now() - startedMs < 2_500)
+    ok(performance.now() - killedMs < 2_400)
   })
 
   it('ends a program with all that it started when it is called off, before it begins as well', async () => {

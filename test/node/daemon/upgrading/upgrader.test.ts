@@ -210,9 +210,9 @@ describe('daemon / upgrading / upgrader', () => {
     deepEqual(three.running, ['new', 'new', 'new'])
   })
 
-  it('whatever is switched off meanwhile: all end in one version, and one machine changes at a time', async () => {
+  for (const first of [1, 21, 41, 61]) it(`whatever is switched off meanwhile: all end in one version, and one machine changes at a time (20 seeds from ${first})`, async () => {
     let backs = 0
-    for (let seed = 1; seed <= 80; seed++) {
+    for (let seed = first; seed < first + 20; seed++) {
       const random = seededRandom(seed)
       const hasRefusal = random.chance(0.4)
       const size = 2 + random.integer(5)
@@ -243,6 +243,6 @@ describe('daemon / upgrading / upgrader', () => {
         ok(many.machines.every(({ runs, refuses }) => runs === (refuses ? 'old' : 'new')), told)
       }
     }
-    ok(backs > 5, `${backs} of 80 went back`)
+    ok(backs > 1, `${backs} of 20 went back`)
   })
 })
