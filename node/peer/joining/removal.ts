@@ -52,8 +52,8 @@ export interface Loss {
 }
 
 /**
- * Removes another peer by its name; answers whether the keys of the cluster are replaced for that. Throws SHOAL_PEER_UNKNOWN, SHOAL_LAST_PEER,
- * SHOAL_VOTE_NEEDED, SHOAL_NO_AGREEMENT.
+ * Removes the peer of this name; answers whether the keys of the cluster are replaced for that. Throws SHOAL_PEER_UNKNOWN, SHOAL_LAST_PEER,
+ * SHOAL_VOTE_NEEDED, SHOAL_NO_AGREEMENT. A peer that removes itself may get no answer: it calls `removeSelf`.
  */
 export async function removePeer(deps: RemovalDeps, name: string, loss?: Loss): Promise<boolean> {
   const peers = readPeers(deps.store)
