@@ -31,11 +31,11 @@ import { Peer } from './peer/peer.ts'
 import { keptBy } from './peer/records.ts'
 import type { PeerThread } from './peer/thread/worker-thread.ts'
 import { systemClock } from './platform/clock.ts'
-import { adaptHeapGrowth } from './platform/heap-growth.ts'
+import { adaptHeapGrowth } from './platform/tuning/heap-growth.ts'
 import { keepShells } from './platform/processes.ts'
-import { settle } from './platform/settling.ts'
-import { deferTurbofan } from './platform/compiler/tiering.ts'
-import { trimAfterBurst, trimAllocator } from './platform/allocator/trimming.ts'
+import { settle } from './platform/tuning/settling.ts'
+import { deferTurbofan } from './platform/tuning/tiering.ts'
+import { trimAfterBurst, trimAllocator } from './platform/tuning/trimming.ts'
 import { historyGoneMs } from './store/limits.ts'
 import { stateDamaged } from './store/errors.ts'
 import { Journal } from './store/journal/journal.ts'
@@ -291,7 +291,7 @@ class Daemon {
     logger.child('daemon').debug('the state is caught up')
     const { api, objects } = this.#member = await runMember(deps, this.#options, this.#address)
     // Clients and Pods are served now; none of them waits for these.
-    const { runWorks } = await import('./daemon/works.ts')
+    const { runWorks } = await import('./works/run-works.ts')
     await runWorks(deps, api, this.#options.apiPort, objects)
     settle(trim)
     const afterBurst = { rememberedMs: historyGoneMs, collected: () => void trimAfterBurst(logger.child('daemon')) }

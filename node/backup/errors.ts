@@ -79,3 +79,34 @@ export const backupTooLarge = defineError<{ mebibytes: number }>({
   message: ({ mebibytes }) => `the backup has more than ${mebibytes} MiB of objects, which is too much at a time`,
   remedy: 'Nothing was changed. Restore one namespace after the other, with --namespace.',
 })
+
+export const keysElsewhere = defineError<{ holders: readonly string[] }>({
+  code: 'SHOAL_KEYS_ELSEWHERE',
+  message: ({ holders }) => `this peer does not vote, and so cannot open the cluster's keys; these can: ${holders.join(', ')}`,
+  remedy: 'Run the command on one of them, or leave out --keys.',
+})
+
+export const secretsClosed = defineError<{ cluster: string; secrets: number; first: string }>({
+  code: 'SHOAL_SECRETS_CLOSED',
+  message: ({ cluster, secrets, first }) => `${secrets} Secrets of the backup, such as ${first}, open only by the keys that the cluster ${cluster} had then`,
+  remedy: 'Nothing was changed. Take a backup that was sealed by a passphrase, or restore the rest with --without-secrets.',
+})
+
+export const badSelector = defineError<{ selector: string; why: string }>({
+  code: 'SHOAL_BAD_SELECTOR',
+  message: ({ selector, why }) => `${selector} selects nothing: ${why}`,
+  remedy: 'Write it as for kubectl, such as app=web. Nothing was changed.',
+  exitStatus: 2,
+})
+
+export const restoreBrokeOff = defineError<{ done: number; all: number; reason: string }>({
+  code: 'SHOAL_RESTORE_BROKE_OFF',
+  message: ({ done, all, reason }) => `the restore ended after ${done} of ${all} objects: ${reason}`,
+  remedy: 'Mend the cause, and restore the same file again: it goes on where it was.',
+})
+
+export const noKeysInside = defineError<Record<string, never>>({
+  code: 'SHOAL_NO_KEYS_INSIDE',
+  message: () => 'the backup has no keys of a cluster',
+  remedy: 'Nothing was changed. Leave out --keys, and make new kubeconfigs; or take a backup that was made with --keys.',
+})

@@ -287,3 +287,6 @@ export interface RestoreReport {
 
 /** Carries the passphrase of a backup, encoded as a part of an URL. */
 export const passphraseHeader = 'x-shoal-passphrase'
+
+/** A field of a request's body, if it is an object. */
+export const fieldOf = (body: unknown, field: string): unknown => (typeof body === 'object' && body !== null ? Reflect.get(body, field) : undefined)

@@ -57,12 +57,6 @@ export const noFullPeer = defineError<{ why: string }>({
   remedy: 'Try again when one is in reach. If the cluster is gone for good, end the daemon and empty its data directory.',
 })
 
-export const secretUnreadable = defineError<{ readonly key: string; readonly why: string }>({
-  code: 'SHOAL_SECRET_UNREADABLE',
-  message: ({ key, why }) => `${key} cannot be encrypted or decrypted: ${why}`,
-  remedy: 'A peer that has just joined gets the key with the state: try again in a moment. Otherwise write the Secret anew.',
-})
-
 export const noSuchClaim = defineError<{ claim: string }>({
   code: 'SHOAL_NO_SUCH_CLAIM',
   message: ({ claim }) => `there is no claim ${claim}`,
@@ -115,71 +109,4 @@ export const keysNotLost = defineError<{ holders: readonly string[] }>({
   code: 'SHOAL_KEYS_NOT_LOST',
   message: ({ holders }) => `the keys that the cluster signs by are not lost: ${holders.join(', ')} can open them`,
   remedy: 'Nothing was changed, and nothing needs to be: a peer that has the keys gives them to the voters.',
-})
-
-export const notAPackage = defineError<{ reason: string }>({
-  code: 'SHOAL_NOT_A_PACKAGE',
-  message: ({ reason }) => `the file is no package that machines could be upgraded to: ${reason}`,
-  remedy: 'Nothing was changed. Make one with `shoal bundle shoal.tar.gz`.',
-})
-
-export const notUpgradable = defineError<{ peers: readonly string[] }>({
-  code: 'SHOAL_NOT_UPGRADABLE',
-  message: ({ peers }) => `${peers.join(', ')} cannot be upgraded from here: Shoal was not installed there, or is too old for it`,
-  remedy: 'Nothing was changed. Where an older version is installed, run `shoal install` of the new one once. Machines of `shoal up` and containers run the copy or the image that started them: renew that, and start them again.',
-})
-
-export const upgradeRuns = defineError<{ version: string }>({
-  code: 'SHOAL_UPGRADE_RUNS',
-  message: ({ version }) => `the machines are on their way to version ${version} or back from it`,
-  remedy: 'See `shoal upgrade --status`, and wait for its end. `shoal upgrade --abort` takes everybody back.',
-})
-
-export const noUpgrade = defineError<Record<string, never>>({
-  code: 'SHOAL_NO_UPGRADE',
-  message: () => 'no upgrade is under way that could be aborted',
-  remedy: 'To return to an older version, upgrade to its package.',
-})
-
-export const packageTooOld = defineError<{ version: string; known: number; agreed: number }>({
-  code: 'SHOAL_PACKAGE_TOO_OLD',
-  message: ({ version, known, agreed }) => `version ${version} cannot read what the cluster has stored: it knows feature levels up to ${known}, and level ${agreed} is agreed`,
-  remedy: 'Nothing was changed. Take a newer package: levels never fall.',
-})
-
-export const otherProcessor = defineError<{ processor: string; peers: readonly string[] }>({
-  code: 'SHOAL_OTHER_PROCESSOR',
-  message: ({ processor, peers }) => `the package is for processors of type ${processor}, and ${peers.join(', ')} cannot run it`,
-  remedy: 'Nothing was changed. Make the package with `shoal bundle` on a machine whose processor is like theirs.',
-})
-
-export const keysElsewhere = defineError<{ holders: readonly string[] }>({
-  code: 'SHOAL_KEYS_ELSEWHERE',
-  message: ({ holders }) => `this peer does not vote, and so cannot open the cluster's keys; these can: ${holders.join(', ')}`,
-  remedy: 'Run the command on one of them, or leave out --keys.',
-})
-
-export const secretsClosed = defineError<{ cluster: string; secrets: number; first: string }>({
-  code: 'SHOAL_SECRETS_CLOSED',
-  message: ({ cluster, secrets, first }) => `${secrets} Secrets of the backup, such as ${first}, open only by the keys that the cluster ${cluster} had then`,
-  remedy: 'Nothing was changed. Take a backup that was sealed by a passphrase, or restore the rest with --without-secrets.',
-})
-
-export const badSelector = defineError<{ selector: string; why: string }>({
-  code: 'SHOAL_BAD_SELECTOR',
-  message: ({ selector, why }) => `${selector} selects nothing: ${why}`,
-  remedy: 'Write it as for kubectl, such as app=web. Nothing was changed.',
-  exitStatus: 2,
-})
-
-export const restoreBrokeOff = defineError<{ done: number; all: number; reason: string }>({
-  code: 'SHOAL_RESTORE_BROKE_OFF',
-  message: ({ done, all, reason }) => `the restore ended after ${done} of ${all} objects: ${reason}`,
-  remedy: 'Mend the cause, and restore the same file again: it goes on where it was.',
-})
-
-export const noKeysInside = defineError<Record<string, never>>({
-  code: 'SHOAL_NO_KEYS_INSIDE',
-  message: () => 'the backup has no keys of a cluster',
-  remedy: 'Nothing was changed. Leave out --keys, and make new kubeconfigs; or take a backup that was made with --keys.',
 })

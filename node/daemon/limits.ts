@@ -1,5 +1,4 @@
 // Limits of the composition: waits and sizes that belong to no zone.
-import type { PaceOptions } from '../base/pace.ts'
 
 /** Largest JSON body on the control socket; larger ones are refused. */
 export const controlBodyBytes = 1024 * 1024
@@ -34,8 +33,6 @@ export const statusAnswerMs = 1_000
 export const forgottenWithinMs = 15_000
 /** How often a leaving peer looks whether its Pods are gone. */
 export const drainPollMs = 200
-/** A machine whose daemon is silent has this long to show that it runs; what the death of one costs grows by as much. */
-export const signOfLifeMs = 250
 /** The answer to `shoal leave` is sent before the daemon ends. */
 export const farewellMs = 200
 /** How long an invitation of guests waits in a cluster that was made a moment ago, until it has agreed that it knows them. */
@@ -69,47 +66,3 @@ export const peerViewsAgeMs = 2_000
 export const anewShownMs = 24 * 3_600_000
 /** How often the daemon looks whether its machine still has the address that it began with. */
 export const addressCheckMs = 5_000
-
-/** How often a peer looks whether an upgrade wants something of it. */
-export const upgradeLookMs = 1_000
-/** Where nobody has wished for one, it is enough to look so many times more seldom. */
-export const looksWithoutWish = 10
-/** How long a step of an upgrade waits for agreement; the next look tries again. */
-export const upgradeCommitMs = 5_000
-
-/** A backup reads so many objects before it looks whether others should get their turn. */
-export const backupPortion = 250
-/** How it gives way to others. A cluster of 100,000 objects is saved within 10 s on two processors that three peers share. */
-export const backupPace: PaceOptions = { workMs: 4, restMs: 18, restMostMs: 36 }
-/** So often it begins anew when history has forgotten its revision, which takes 64 MiB of changes within seconds. */
-export const backupAttempts = 3
-
-/** How often the peer that makes backups on the schedule looks whether one is due. */
-export const backupLookMs = 5_000
-
-/** A restore plans so many objects before others get their turn. */
-export const restorePortion = 50
-/** It writes so many objects, or so many bytes of them, in one transaction. Fewer: slower; more: others wait longer. */
-export const restoreWrites = 64
-export const restoreWriteBytes = 256 * 1024
-/** After each of them it rests, so that the peers serve others, whose writes wait in the same line; and while it reads and plans, as a backup does. */
-export const restoreWritePace: PaceOptions = { workMs: 0, restMs: 15, restMostMs: 30 }
-export const restorePace: PaceOptions = { workMs: 4, restMs: 6, restMostMs: 12 }
-export const restoreCommitMs = 30_000
-/** An object that others write meanwhile is planned so often before it is given up. */
-export const restoreAttempts = 5
-export const restorePauseMs = 200
-/** So many objects are listed one by one; the others are only counted. */
-export const restoreLinesMost = 1_000
-
-/** How often a peer looks whether the Secrets in its journal have to be encrypted anew. */
-export const journalKeysLookMs = 60_000
-/** Requests of one program that says nothing of its calls are one change if no more than this is between them. */
-export const sameCallMs = 2_000
-/** What the cluster deletes follows from something within this time. Of earlier causes `shoal diff --since` does not know. */
-export const causeSpanMs = 30 * 60_000
-/** Changes of single objects that `shoal diff` and `shoal undo` look through; of more than these the older half is passed over. */
-export const changedObjectsMost = 200_000
-/** An object that returns waits so long for its kind to be served, whose definition has just returned. */
-export const kindServedMs = 15_000
-export const kindServedPollMs = 250

@@ -31,7 +31,7 @@ import { endpointsWithdrawn, imageFromPeers } from './other-kubelets.ts'
 import { addressBeside } from './own-address.ts'
 import { type Settings, version } from './settings.ts'
 import { upgraderOf } from './upgrading/of-peer.ts'
-import type { Upgrader } from './upgrading/upgrader.ts'
+import type { Upgrader } from '../upgrade/upgrader.ts'
 
 const clusterDomain = 'cluster.local'
 const dnsAddress = '10.96.0.10'

@@ -219,3 +219,9 @@ export const noNewerIncarnation = defineError<{ readonly name: string }>({
   message: ({ name }) => `${name} has not met a newer incarnation of its cluster`,
   remedy: 'There is nothing to take; see `shoal status` and `shoal doctor`.',
 })
+
+export const secretUnreadable = defineError<{ readonly key: string; readonly why: string }>({
+  code: 'SHOAL_SECRET_UNREADABLE',
+  message: ({ key, why }) => `${key} cannot be encrypted or decrypted: ${why}`,
+  remedy: 'A peer that has just joined gets the key with the state: try again in a moment. Otherwise write the Secret anew.',
+})

@@ -26,7 +26,7 @@ export const rotationKey = '/shoal/keys/rotation'
 /** Full peers that were removed and may be in anybody's hands, until a rotation of the keys that are on their disks was wished. */
 export const lostPrefix = `${rotationKey}/lost/`
 
-/** The upgrade that was wished last; what it and the reports say is the matter of `node/daemon/upgrading`. */
+/** The upgrade that was wished last; what it and the reports say is the matter of `node/upgrade`. */
 export const upgradeKey = '/shoal/upgrade/wish'
 
 /** What a peer says of the build that it runs. */

@@ -5,7 +5,7 @@ import { deepEqual, equal, ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { revealing } from '../../node/daemon/secrets-at-rest.ts'
+import { revealing } from '../../node/peer/keys/secrets-at-rest.ts'
 import type { TransactionResult } from '../../protocol/message/transaction.ts'
 import { TestCluster, type TestPeer } from '../support/peers.ts'
 

@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { silentLogger } from '../../node/base/logger.ts'
 import { noMetrics } from '../../node/base/metrics.ts'
-import { revealing } from '../../node/daemon/secrets-at-rest.ts'
+import { revealing } from '../../node/peer/keys/secrets-at-rest.ts'
 import type { PeerIdentity } from '../../node/peer/data-directory.ts'
 import { ClusterKeys } from '../../node/peer/keys/cluster-keys.ts'
 import { parseObject, type Json } from '../../node/peer/records.ts'

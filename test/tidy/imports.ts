@@ -6,7 +6,7 @@ export const zones: readonly string[] = [
   'protocol/base', 'protocol/message', 'protocol/membership', 'protocol/consensus', 'protocol/ownership', 'protocol/state', 'protocol/engine',
   'node/base', 'node/platform', 'node/telemetry', 'node/config', 'node/objects', 'node/store', 'node/peer', 'node/identity', 'node/resources',
   'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/kubelet', 'node/network', 'node/backup', 'node/cli', 'node/dashboard',
-  'node/daemon', 'node/start.ts', 'node/main.ts', 'sim', 'test',
+  'node/backup/state', 'node/undo', 'node/upgrade', 'node/works', 'node/daemon', 'node/start.ts', 'node/main.ts', 'sim', 'test',
 ]
 
 /** Zone -> what it may import besides itself. `node:*` stands for Node's own modules. */
@@ -38,10 +38,16 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/kubelet': ['node/base', 'node/objects', 'node/client', 'node/platform', 'protocol/base', 'node:*'],
   'node/network': ['node/base', 'node/objects', 'node/client', 'node/platform', 'protocol/base', 'node:*'],
   'node/backup': ['node/base', 'node/objects', 'node/platform', 'protocol/base', 'node:*'],
+  // The part of backups that only a peer runs; the command, which reads and writes the files, must not load it.
+  'node/backup/state': ['node/backup', 'node/base', 'node/objects', 'node/resources', 'node/apiserver', 'node/client', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'node:*'],
+  'node/undo': ['node/base', 'node/objects', 'node/resources', 'node/identity', 'node/client', 'node/store', 'node/peer', 'node:*'],
+  'node/upgrade': ['node/base', 'node/platform', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'node:*'],
+  // Beside the pure controllers it runs those that need keys, the state itself or a place for backups.
+  'node/works': ['node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
   'node/cli': ['node/backup', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
   // Only what apiserver/dashboard/files.ts serves to browsers.
   'node/dashboard': ['node/objects'],
-  'node/daemon': ['node/backup', 'node/base', 'node/platform', 'node/telemetry', 'node/config', 'node/objects', 'node/store', 'node/peer', 'node/identity', 'node/resources', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/kubelet', 'node/network', 'protocol/base', 'protocol/message', 'protocol/engine', 'node:*'],
+  'node/daemon': ['node/backup', 'node/backup/state', 'node/undo', 'node/upgrade', 'node/works', 'node/base', 'node/platform', 'node/telemetry', 'node/config', 'node/objects', 'node/store', 'node/peer', 'node/identity', 'node/resources', 'node/apiserver', 'node/client', 'node/kubelet', 'node/network', 'protocol/base', 'protocol/message', 'protocol/engine', 'node:*'],
   'node/main.ts': ['node/start.ts', 'node/platform', 'node:*'],
   'node/start.ts': ['node/daemon', 'node/config', 'node/cli', 'node/platform', 'node/base', 'node/telemetry', 'node:*'],
   // The command `shoal sim` starts it as a process of its own. Of the store it uses the history, for its watches.

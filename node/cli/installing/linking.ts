@@ -16,7 +16,7 @@ import { lineBytes, sourceNames } from '../../platform/source-positions.ts'
 /** Scripts, by name: the threads of every daemon. */
 const scripts = { daemon: 'node/start.ts', 'peer-thread': 'node/peer/thread/worker.ts', 'log-writer': 'node/store/log/log-writer.ts' } as const
 /** Modules, by name. */
-const modules = { start: 'node/start.ts', ingress: 'node/network/ingress/worker.ts', trim: 'node/platform/allocator/trim-worker.ts' } as const
+const modules = { start: 'node/start.ts', ingress: 'node/network/ingress/worker.ts', trim: 'node/platform/tuning/trim-worker.ts' } as const
 
 /** Where processes and threads begin. */
 export const entries: readonly string[] = [...new Set([...Object.values(scripts), ...Object.values(modules)])]

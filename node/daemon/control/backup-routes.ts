@@ -1,15 +1,15 @@
 // What the control socket answers about backups.
 import { Readable } from 'node:stream'
 import { scheduleIn, scheduleSecret } from '../../backup/schedule.ts'
-import { passphraseHeader } from '../../base/control.ts'
+import { fieldOf, passphraseHeader } from '../../base/control.ts'
 import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { secrets } from '../../client/resource-types.ts'
-import { type ControlRoutes, fieldOf } from './control-server.ts'
-import { scheduleRecordKey } from '../backups/scheduled.ts'
-import { restoreBackup, type RestoringParts } from '../backups/restoring.ts'
-import { takeBackup, type TakingParts } from '../backups/taking.ts'
-import { restoreCommitMs } from '../limits.ts'
+import { type ControlRoutes } from './control-server.ts'
+import { scheduleRecordKey } from '../../backup/state/scheduled.ts'
+import { restoreBackup, type RestoringParts } from '../../backup/state/restoring.ts'
+import { takeBackup, type TakingParts } from '../../backup/state/taking.ts'
+import { restoreCommitMs } from '../../backup/state/limits.ts'
 
 const forget = (client: Client): Promise<void> => client.resource(secrets).delete(scheduleSecret.name, scheduleSecret.namespace).then(() => undefined, ifNotFound(undefined))
 

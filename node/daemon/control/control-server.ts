@@ -27,9 +27,6 @@ export interface ControlCall {
 /** A route: `POST /tokens`, or `DELETE /tokens/*`; `*` is for all that no other is for. A string is answered as text, a stream as its bytes, everything else as JSON. */
 export type ControlRoutes = { readonly [route: string]: (call: ControlCall) => Promise<unknown> }
 
-/** A field of a request's body, if it is an object. */
-export const fieldOf = (body: unknown, field: string): unknown => (typeof body === 'object' && body !== null ? Reflect.get(body, field) : undefined)
-
 async function readBody(request: IncomingMessage): Promise<unknown> {
   const chunks: Buffer[] = []
   let bytes = 0

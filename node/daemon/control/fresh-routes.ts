@@ -1,7 +1,8 @@
 // What the control socket of a fresh daemon answers: who it is, and how it becomes a member. Everything else it refuses.
 import type { DaemonState } from '../../base/control.ts'
 import { alreadyMember, memberStarts, notAMember } from '../errors.ts'
-import { type ControlRoutes, fieldOf } from './control-server.ts'
+import { type ControlRoutes } from './control-server.ts'
+import { fieldOf } from '../../base/control.ts'
 
 export interface FreshParts {
   readonly name: string

@@ -1,5 +1,5 @@
 // What `shoal status` shows, put together from the agreed table of peers, soft membership and the engine's own status.
-import type { ClusterStatus, JournalStatus, PeerStatus } from '../../base/control.ts'
+import type { ClusterStatus, PeerStatus } from '../../base/control.ts'
 import { timestamp } from '../../base/clock.ts'
 import type { MemberView } from '../../base/views.ts'
 import type { EngineStatus, PeerRecord } from '../../../protocol/engine/types.ts'
@@ -8,9 +8,10 @@ import { internalAddress } from '../../objects/node-address.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { Peer } from '../../peer/peer.ts'
 import { readJoinedAnew } from '../../peer/records.ts'
-import type { Journal, JournalReach } from '../../store/journal/journal.ts'
+import type { Journal } from '../../store/journal/journal.ts'
 import type { StateReader } from '../../store/types.ts'
-import { backupStatus } from '../backups/scheduled.ts'
+import { journalStatus } from '../../undo/journal-status.ts'
+import { backupStatus } from '../../backup/state/scheduled.ts'
 import type { ClusterAccess } from '../cluster-access.ts'
 import { anewShownMs } from '../limits.ts'
 
@@ -131,11 +132,6 @@ export interface StatusParts {
   readonly apiPort: number
   /** Full peers keep one. */
   readonly journal?: Pick<Journal, 'reach'>
-}
-
-/** As the command shows it. */
-export function journalStatus({ oldestMs, sizeBytes, mostBytes }: JournalReach): JournalStatus {
-  return { ...(oldestMs === undefined ? {} : { since: timestamp(oldestMs) }), sizeBytes, mostBytes }
 }
 
 /** The cluster as this peer sees it now. */

@@ -7,7 +7,8 @@ import type { DoctorReport, RecoveryPreview } from '../../base/control.ts'
 import type { Peer } from '../../peer/peer.ts'
 import type { RecoveryPlan } from '../../peer/recovery/recovery-plan.ts'
 import { keysNotLost } from '../errors.ts'
-import { type ControlRoutes, fieldOf } from './control-server.ts'
+import { type ControlRoutes } from './control-server.ts'
+import { fieldOf } from '../../base/control.ts'
 
 /** What is wrong beside the peers' own ways; a witness has no Pods. */
 type ExamineNetwork = () => Promise<DoctorReport['findings']>

@@ -9,7 +9,8 @@ import { changeTrust } from '../../peer/joining/trust-change.ts'
 import type { Peer } from '../../peer/peer.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import { levelLookMs, newClusterLevelMs } from '../limits.ts'
-import { type ControlRoutes, fieldOf } from './control-server.ts'
+import { type ControlRoutes } from './control-server.ts'
+import { fieldOf } from '../../base/control.ts'
 
 export interface TrustParts {
   readonly peer: Pick<Peer, 'agreed' | 'identity' | 'keys' | 'role'>

@@ -12,7 +12,8 @@ import { abandonVolume } from '../../objects/volumes/annotations.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
 import { classNameOf, homeOf, isBound } from '../../objects/volumes/matching.ts'
 import { noLocalVolume, noSuchClaim, volumePeerLives } from '../errors.ts'
-import { type ControlRoutes, fieldOf } from './control-server.ts'
+import { type ControlRoutes } from './control-server.ts'
+import { fieldOf } from '../../base/control.ts'
 
 export interface VolumeParts {
   readonly client: Client

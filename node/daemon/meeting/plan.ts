@@ -1,4 +1,4 @@
-// What a peer does when it comes to a meeting place, a folder that all peers of a cluster share (docs/compose.md): found the
+// What a peer does when it comes to a meeting place, a folder that all peers of a cluster share (docs/containers.md): found the
 // cluster, join it, go on as its member, or keep out. Pure; whoever acts on it holds the lock of the place meanwhile, so of
 // several that come at once only one founds.
 

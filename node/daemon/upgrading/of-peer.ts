@@ -8,9 +8,9 @@ import type { Node } from '../../objects/generated/core-v1.ts'
 import type { Peer } from '../../peer/peer.ts'
 import type { StateReader } from '../../store/types.ts'
 import { packageFromPeers } from '../other-kubelets.ts'
-import type { Machine } from './plan.ts'
-import { Station } from './station.ts'
-import { Upgrader } from './upgrader.ts'
+import type { Machine } from '../../upgrade/plan.ts'
+import { Station } from '../../upgrade/station.ts'
+import { Upgrader } from '../../upgrade/upgrader.ts'
 
 export interface UpgradingParts {
   readonly store: StateReader

@@ -4,11 +4,12 @@ import type { Build } from '../../platform/build.ts'
 import { agreedLevel, levelUnchanged } from '../../peer/writes/feature-levels.ts'
 import { putJson, unchanged, upgradeKey } from '../../peer/records.ts'
 import type { ControlRoutes } from '../control/control-server.ts'
-import { memberStarts, noUpgrade, notUpgradable, otherProcessor, packageTooOld, upgradeRuns } from '../errors.ts'
-import { upgradeCommitMs } from '../limits.ts'
-import { fits, type Machine, otherProcessors } from './plan.ts'
-import { type Package, readWish, type Wish } from './records.ts'
-import { putWish, type Upgrader, type UpgraderDeps } from './upgrader.ts'
+import { memberStarts } from '../errors.ts'
+import { noUpgrade, notUpgradable, otherProcessor, packageTooOld, upgradeRuns } from '../../upgrade/errors.ts'
+import { upgradeCommitMs } from '../../upgrade/limits.ts'
+import { fits, type Machine, otherProcessors } from '../../upgrade/plan.ts'
+import { type Package, readWish, type Wish } from '../../upgrade/records.ts'
+import { putWish, type Upgrader, type UpgraderDeps } from '../../upgrade/upgrader.ts'
 
 export type UpgradeRouteParts = Pick<UpgraderDeps, 'store' | 'clock' | 'commit'> & { readonly upgrader: Upgrader; readonly name: string }
 

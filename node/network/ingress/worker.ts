@@ -3,7 +3,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { required } from '../../../protocol/base/assert.ts'
 import { messageOf } from '../../base/errors.ts'
-import { settle } from '../../platform/settling.ts'
+import { settle } from '../../platform/tuning/settling.ts'
 import type { IngressPorts } from './doors.ts'
 import type { EndpointNews } from './endpoints.ts'
 import { IngressServer } from './server.ts'

@@ -3,7 +3,7 @@
 import { Worker } from 'node:worker_threads'
 import { assert } from '../../../protocol/base/assert.ts'
 import { atEndOfTurn } from '../../platform/turn.ts'
-import { youngRoom } from '../../platform/young-room.ts'
+import { youngRoom } from '../../platform/tuning/young-room.ts'
 import { portLink } from './link.ts'
 import type { CoreOptions, Link, Order, Report } from '../types.ts'
 

@@ -3,7 +3,7 @@
 import { parentPort, receiveMessageOnPort } from 'node:worker_threads'
 import { required } from '../../../protocol/base/assert.ts'
 import { ShoalError } from '../../base/errors.ts'
-import { settle } from '../../platform/settling.ts'
+import { settle } from '../../platform/tuning/settling.ts'
 import { recoveredPartBytes } from '../limits.ts'
 import { decodeBatch, takeParts } from './batch.ts'
 import { realFileCalls } from './file-calls.ts'

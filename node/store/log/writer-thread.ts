@@ -1,7 +1,7 @@
 // Starts the thread that writes a log. It imports nothing of the log, so that whoever will need one can have the thread load
 // beside its own modules.
 import { Worker } from 'node:worker_threads'
-import { youngRoom } from '../../platform/young-room.ts'
+import { youngRoom } from '../../platform/tuning/young-room.ts'
 
 /** A thread that has no log yet: openLog tells it where. */
 export function startLogWriter(): Worker {

@@ -2,7 +2,7 @@
 // What a machine has of the API and of kubelets is stolen in test/e2e/apart/stolen-machine.test.ts.
 import { deepEqual } from 'node:assert/strict'
 import { join } from 'node:path'
-import { concealing } from '../../../node/daemon/secrets-at-rest.ts'
+import { concealing } from '../../../node/peer/keys/secrets-at-rest.ts'
 import { createPrivateKeyPem } from '../../../node/identity/ca.ts'
 import { createCsr } from '../../../node/identity/certificates.ts'
 import { createPeerKey } from '../../../node/identity/peer-key.ts'

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { StateMachine } from '../../../protocol/state/machine.ts'
-import { collectGarbage } from '../../../node/platform/settling.ts'
+import { collectGarbage } from '../../../node/platform/tuning/settling.ts'
 import { endOfTurn } from '../../../node/platform/turn.ts'
 import { historyMs } from '../../../node/store/limits.ts'
 import { History } from '../../../node/store/history.ts'

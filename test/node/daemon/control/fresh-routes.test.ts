@@ -1,6 +1,7 @@
 // What the control socket answers to a fresh daemon.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
-import { type ControlRoutes, fieldOf } from '../../../../node/daemon/control/control-server.ts'
+import { type ControlRoutes } from '../../../../node/daemon/control/control-server.ts'
+import { fieldOf } from '../../../../node/base/control.ts'
 import { freshRoutes } from '../../../../node/daemon/control/fresh-routes.ts'
 import { alreadyMember, memberStarts, notAMember } from '../../../../node/daemon/errors.ts'
 import { ask } from '../../../support/control-call.ts'

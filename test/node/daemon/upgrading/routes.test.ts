@@ -1,8 +1,8 @@
 // What forbids an upgrade before it begins.
 import { deepEqual, throws } from 'node:assert/strict'
-import { notUpgradable, otherProcessor, packageTooOld, upgradeRuns } from '../../../../node/daemon/errors.ts'
-import type { Machine } from '../../../../node/daemon/upgrading/plan.ts'
-import { wishRecord } from '../../../../node/daemon/upgrading/records.ts'
+import { notUpgradable, otherProcessor, packageTooOld, upgradeRuns } from '../../../../node/upgrade/errors.ts'
+import type { Machine } from '../../../../node/upgrade/plan.ts'
+import { wishRecord } from '../../../../node/upgrade/records.ts'
 import { checkUpgrade, newWish } from '../../../../node/daemon/upgrading/routes.ts'
 
 const build = (id: string, more: object = {}) => ({ id, version: '1.0.0', level: 2, processor: 'x64', ...more })

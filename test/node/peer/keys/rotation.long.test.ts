@@ -3,7 +3,7 @@
 import { deepStrictEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { X509Certificate } from 'node:crypto'
 import { connect, createServer, type TLSSocket } from 'node:tls'
-import { encryptAnew, revealing, concealing } from '../../../../node/daemon/secrets-at-rest.ts'
+import { encryptAnew, revealing, concealing } from '../../../../node/peer/keys/secrets-at-rest.ts'
 import { tokenIssuer, Tokens } from '../../../../node/identity/tokens.ts'
 import { rotationNotWished } from '../../../../node/peer/errors.ts'
 import { nextStep } from '../../../../node/peer/keys/rotation.ts'

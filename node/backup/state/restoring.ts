@@ -1,0 +1,340 @@
+// Restores a backup into the cluster of this peer. node/backup/restoring decides about each object; here it is read, planned in portions
+// and written, many objects in one transaction. What is written is what was stored, so no rule of today refuses what was good then. Each
+// write has the state that was planned for as its condition; what others change meanwhile is planned anew. Safe to repeat.
+import { randomUUID } from 'node:crypto'
+import { required } from '../../../protocol/base/assert.ts'
+import type { Transaction } from '../../../protocol/message/transaction.ts'
+import { readBackup } from '../file/reader.ts'
+import type { Backup, ReadEntry } from '../file/types.ts'
+import { type Candidate, inOrder, kinshipOf } from '../restoring/order.ts'
+import { planObject, type RestoreView } from '../restoring/plan.ts'
+import { type Place, placeOf, staysAway } from '../restoring/staying.ts'
+import type { Outcome } from '../restoring/types.ts'
+import { type Clock, delay } from '../../base/clock.ts'
+import type { RestoreReport } from '../../base/control.ts'
+import { messageOf } from '../../base/errors.ts'
+import { Pace } from '../../base/pace.ts'
+import type { Client } from '../../client/client.ts'
+import { isAlreadyExists } from '../../client/errors.ts'
+import { stringIn, valueIn } from '../../objects/access.ts'
+import { decodeObject, metadataOf } from '../../objects/encoding.ts'
+import type { JsonObject } from '../../objects/json.ts'
+import { type LabelSelector, matchesLabels, parseLabelSelector } from '../../objects/selector.ts'
+import { noAgreement } from '../../peer/errors.ts'
+import type { Peer } from '../../peer/peer.ts'
+import { authorWrite } from '../../store/journal/author.ts'
+import type { StateReader } from '../../store/types.ts'
+import { badSelector, noKeysInside, restoreBrokeOff, secretsClosed } from '../errors.ts'
+import { restoreAttempts, restoreCommitMs, restoreLinesMost, restorePace, restorePauseMs, restorePortion, restoreWriteBytes, restoreWritePace, restoreWrites } from './limits.ts'
+import { concealing, openSealed, revealing } from '../../peer/keys/secrets-at-rest.ts'
+import { namespaceKey, type Prepared, prepare } from './writes.ts'
+
+export interface RestoringParts {
+  readonly store: StateReader
+  readonly peer: Pick<Peer, 'identity' | 'keys' | 'agreed'>
+  readonly client: Client
+  readonly clock: Clock
+}
+
+/** What is to be restored, and how. */
+export interface RestoreWish {
+  /** Only what is in this namespace, with the namespace itself and the volumes of its claims. */
+  readonly namespace?: string | undefined
+  /** Only objects with these labels. */
+  readonly selector?: string | undefined
+  readonly passphrase?: string | undefined
+  /** Only says what would happen. */
+  readonly isTrial: boolean
+  /** Objects that are there may be set back; otherwise it does nothing if there are such, and says so. */
+  readonly mayChange: boolean
+  readonly withoutSecrets: boolean
+  /** The cluster goes on to sign by the keys in the file. */
+  readonly takesKeys: boolean
+}
+
+/** Restores a file. Throws the errors of `readBackup`, SHOAL_SECRETS_CLOSED, SHOAL_BAD_SELECTOR, and SHOAL_RESTORE_BROKE_OFF. */
+export async function restoreBackup(parts: RestoringParts, content: AsyncIterable<Uint8Array>, wish: RestoreWish): Promise<RestoreReport> {
+  const selector = selectorIn(wish)
+  const pace = new Pace(parts.clock, restorePace)
+  const backup = await readBackup(content, wish.passphrase, { keeps: (key) => mayNeed(placeOf(key), wish), rest: () => pace.rest() })
+  if (wish.takesKeys && backup.keys === undefined) throw noKeysInside.make({})
+  const report = await new Restorer(parts, backup, wish, selector, pace).run()
+  if (!wish.takesKeys || backup.keys === undefined || wish.isTrial || report.asks) return report
+  const { keys } = parts.peer
+  if (keys.authorityCertificate() !== backup.keys.authority.certificate) await keys.replace(parts.clock.wallMs(), backup.keys)
+  return { ...report, notes: [...report.notes, 'the cluster signs by the keys of the backup: kubeconfigs of then open it, at its new address'] }
+}
+
+/** What is in another namespace does not matter. */
+const mayNeed = ({ namespace }: Place, wish: RestoreWish): boolean => wish.namespace === undefined || namespace === '' || namespace === wish.namespace
+
+function selectorIn({ selector }: RestoreWish): LabelSelector | undefined {
+  if (selector === undefined) return undefined
+  const parsed = parseLabelSelector(selector)
+  if (!parsed.ok) throw badSelector.make({ selector, why: parsed.message })
+  return parsed.value
+}
+
+/** Only what people are told: an object is planned again before it is written, so that not all of them are in memory. */
+interface Planned {
+  readonly candidate: Candidate
+  readonly kind: Exclude<Outcome['kind'], 'keep'>
+  readonly fields: readonly string[]
+}
+
+const podResource = 'core/pods'
+const volumePrefix = '/registry/core/persistentvolumes/'
+const nodePrefix = '/registry/core/nodes/'
+const uidOf = (object: JsonObject): string => stringIn(object, 'metadata', 'uid')
+
+/** A candidate whose object stays in the text of the backup until it is wanted. */
+class Returning implements Candidate {
+  readonly place: Place
+  readonly uid: string
+  readonly owners: readonly string[]
+  readonly #entry: ReadEntry
+
+  constructor(entry: ReadEntry, place: Place, object: JsonObject) {
+    this.#entry = entry
+    this.place = place
+    const { uid, owners } = kinshipOf(object)
+    this.uid = uid
+    this.owners = owners
+  }
+
+  get key(): string {
+    return this.#entry.key
+  }
+
+  get object(): JsonObject {
+    return required(this.#entry.object, 'an object that was there before')
+  }
+}
+
+class Restorer {
+  readonly #parts: RestoringParts
+  readonly #backup: Backup
+  readonly #wish: RestoreWish
+  readonly #selector: LabelSelector | undefined
+  readonly #pace: Pace
+  readonly #writePace: Pace
+  /** The state with Secrets as people wrote them. */
+  readonly #state: StateReader
+  /** Volumes as they were. */
+  readonly #volumes = new Map<string, JsonObject>()
+  readonly #keysByUid = new Map<string, string>()
+  /** What comes back under the uid that it had. */
+  readonly #returning = new Set<string>()
+  /** All of it is one change for `shoal diff` and `shoal undo`. */
+  readonly #author = authorWrite({ user: 'shoal-admin', agent: 'shoal', command: 'shoal restore', session: randomUUID() })
+  readonly #notes: string[] = []
+  readonly #failed: string[] = []
+  #done = 0
+
+  constructor(parts: RestoringParts, backup: Backup, wish: RestoreWish, selector: LabelSelector | undefined, pace: Pace) {
+    this.#parts = parts
+    this.#pace = pace
+    this.#writePace = new Pace(parts.clock, restoreWritePace)
+    this.#backup = backup
+    this.#wish = wish
+    this.#selector = selector
+    this.#state = revealing(parts.store, () => parts.peer.keys.dataKey(), () => parts.peer.keys.dataKeys()?.earlier)
+    for (const entry of backup.entries) {
+      const object = entry.key.startsWith(volumePrefix) ? entry.object : undefined
+      if (object !== undefined) this.#volumes.set(entry.key, object)
+    }
+  }
+
+  async run(): Promise<RestoreReport> {
+    const candidates = await inOrder(await this.#candidates(), () => this.#pace.rest())
+    const planned: Planned[] = []
+    const written = new Set<string>()
+    for (const [at, candidate] of candidates.entries()) {
+      if (at % restorePortion === 0) await this.#pace.rest()
+      // A volume may have come with its claim.
+      const outcome: Outcome = written.has(candidate.key) ? { kind: 'keep' } : planObject(candidate, this.#view)
+      if (outcome.kind === 'keep') continue
+      planned.push({ candidate, kind: outcome.kind, fields: outcome.kind === 'change' ? outcome.fields : [] })
+      if (outcome.kind === 'make') for (const { key } of outcome.puts.slice(1)) written.add(key)
+      if (outcome.kind === 'make' && outcome.note !== undefined) this.#notes.push(`${titleOf(candidate)} ${outcome.note}`)
+    }
+    const changed = planned.filter(({ kind }) => kind === 'change').length
+    const asks = changed > 0 && !this.#wish.mayChange
+    if (!this.#wish.isTrial && !asks) await this.#act(planned)
+    return {
+      made: this.#backup.head.made, isOther: !this.#isSameCluster, asks, counts: { made: planned.length - changed, changed, kept: candidates.length - planned.length },
+      lines: planned.slice(0, restoreLinesMost).map(lineOf), notes: this.#notes, failed: this.#failed,
+    }
+  }
+
+  get #isSameCluster(): boolean {
+    return this.#backup.head.cluster === this.#parts.peer.identity.file.cluster
+  }
+
+  /** What was asked for, but what the cluster makes by itself. */
+  async #candidates(): Promise<readonly Candidate[]> {
+    const found: Candidate[] = []
+    const namespaces = new Map<string, Candidate>()
+    const closed: string[] = []
+    for (const [at, entry] of this.#backup.entries.entries()) {
+      if (at % restorePortion === 0) await this.#pace.rest()
+      const place = placeOf(entry.key)
+      const read = entry.object
+      const object = read ?? this.#opened(entry)
+      const candidate = object === undefined ? undefined : read === undefined ? { key: entry.key, place, object, ...kinshipOf(object) } : new Returning(entry, place, read)
+      if (candidate !== undefined) this.#keysByUid.set(candidate.uid, entry.key)
+      if (place.resource === 'core/namespaces' && candidate !== undefined && this.#state.get(entry.key) === undefined) namespaces.set(place.name, candidate)
+      if (!this.#isWanted(place, object)) continue
+      if (object === undefined || candidate === undefined) closed.push(`${place.namespace}/${place.name}`)
+      else if (staysAway(place, object) === undefined) {
+        found.push(candidate)
+        if (place.resource !== podResource) this.#returning.add(entry.key)
+      }
+    }
+    // Without its namespace nothing can come back.
+    if (this.#selector !== undefined) {
+      const missing = new Set(found.map(({ place }) => place.namespace))
+      for (const { place } of found) if (place.resource === 'core/namespaces') missing.delete(place.name)
+      found.push(...[...missing].flatMap((name) => namespaces.get(name) ?? []))
+    }
+    const [first] = closed
+    if (first !== undefined && !this.#wish.withoutSecrets) throw secretsClosed.make({ cluster: this.#backup.head.cluster, secrets: closed.length, first })
+    if (closed.length > 0) this.#notes.push(`${closed.length} Secrets stay away, for nothing here opens them`)
+    return found
+  }
+
+  /** A Secret that is encrypted under a key of this cluster. */
+  #opened({ key, encrypted }: ReadEntry): JsonObject | undefined {
+    const data = this.#parts.peer.keys.dataKeys()
+    if (data === undefined || encrypted === undefined) return undefined
+    const plain = openSealed(key, encrypted, data.key) ?? (data.earlier === undefined ? undefined : openSealed(key, encrypted, data.earlier))
+    return plain === undefined ? undefined : decodeObject(plain, undefined, 0)
+  }
+
+  #isWanted(place: Place, object: JsonObject | undefined): boolean {
+    const { namespace } = this.#wish
+    if (namespace !== undefined) {
+      const own = place.resource === 'core/namespaces' ? place.name : place.resource === 'core/persistentvolumes' ? stringIn(object, 'spec', 'claimRef', 'namespace') : place.namespace
+      if (own !== namespace) return false
+    }
+    if (this.#selector === undefined) return true
+    const labels = valueIn(object, 'metadata', 'labels')
+    return matchesLabels(this.#selector, typeof labels === 'object' && labels !== null && !Array.isArray(labels) ? labels as JsonObject : undefined)
+  }
+
+  readonly #now = (key: string): JsonObject | undefined => {
+    const stored = this.#state.get(key)
+    if (stored === undefined) return undefined
+    const object = decodeObject(stored.value, undefined, stored.revision)
+    const { resourceVersion: _version, ...metadata } = metadataOf(object)
+    return { ...object, metadata }
+  }
+
+  get #view(): RestoreView {
+    return {
+      isSameCluster: this.#isSameCluster, now: this.#now,
+      uidNow: (uid) => {
+        const key = this.#keysByUid.get(uid)
+        if (key === undefined) return undefined
+        const now = this.#now(key)
+        return now === undefined ? (this.#returning.has(key) ? uid : undefined) : uidOf(now)
+      },
+      hasNode: (name) => this.#state.get(`${nodePrefix}${encodeURIComponent(name)}`) !== undefined,
+      volume: (name) => {
+        const key = `${volumePrefix}${encodeURIComponent(name)}`
+        return { key, before: this.#volumes.get(key), now: this.#now(key) }
+      },
+    }
+  }
+
+  async #act(planned: readonly Planned[]): Promise<void> {
+    let waiting: Prepared[] = []
+    let waitingBytes = 0
+    const flush = async (): Promise<void> => {
+      const items = waiting
+      waiting = []
+      waitingBytes = 0
+      await this.#write(items)
+    }
+    try {
+      for (const { candidate } of planned) {
+        const outcome = planObject(candidate, this.#view)
+        if (outcome.kind === 'keep') {
+          this.#done++
+          continue
+        }
+        if (outcome.kind === 'create') {
+          await flush()
+          await this.#create(candidate, outcome.object)
+          continue
+        }
+        const item = this.#prepared(candidate, outcome)
+        // What others in the same transaction would only make, such as its namespace, is no condition that holds.
+        const home = namespaceKey(candidate.place.namespace)
+        if (waiting.some((one) => one.keys.has(home))) await flush()
+        waiting.push(item)
+        waitingBytes += item.sizeBytes
+        if (waiting.length >= restoreWrites || waitingBytes >= restoreWriteBytes) await flush()
+      }
+      await flush()
+    } catch (error) {
+      throw restoreBrokeOff.make({ done: this.#done, all: planned.length, reason: messageOf(error) }, error)
+    }
+  }
+
+  #prepared(candidate: Candidate, outcome: Exclude<Outcome, { kind: 'keep' | 'create' }>): Prepared {
+    return prepare(candidate, outcome.puts, { state: this.#state, now: this.#now, nowMs: this.#parts.clock.wallMs(), note: (text) => void this.#notes.push(text) })
+  }
+
+  /** Writes objects together, and one by one if somebody else has changed one of them. */
+  async #write(items: readonly Prepared[]): Promise<void> {
+    if (items.length === 0) return
+    const isWhole = await this.#commit({ conditions: items.flatMap((one) => one.conditions), writes: items.flatMap((one) => one.writes) })
+    await this.#writePace.rest()
+    if (isWhole) this.#done += items.length
+    else for (const { candidate } of items) await this.#again(candidate)
+  }
+
+  async #again(candidate: Candidate): Promise<void> {
+    for (let attempt = 0; attempt < restoreAttempts; attempt++) {
+      const outcome = planObject(candidate, this.#view)
+      const isDone = outcome.kind === 'keep' || (outcome.kind !== 'create' && await this.#commit(this.#prepared(candidate, outcome)))
+      if (isDone) return void this.#done++
+      await delay(this.#parts.clock, restorePauseMs)
+    }
+    const { namespace } = candidate.place
+    const isEnding = namespace !== '' && this.#state.get(namespaceKey(namespace))?.terminating !== false
+    this.#failed.push(`${titleOf(candidate)}: ${isEnding ? `the namespace ${namespace} is missing, or still being deleted` : 'others change it, or what it needs'}`)
+  }
+
+  /** Whether it was applied. What may have been is looked at again. */
+  async #commit({ conditions, writes }: Transaction): Promise<boolean> {
+    const { peer } = this.#parts
+    try {
+      return (await concealing(peer.agreed, () => peer.keys.dataKey()).commit({ conditions, writes: [...writes, this.#author] }, restoreCommitMs)).kind === 'applied'
+    } catch (error) {
+      if (!noAgreement.is(error) || !['maybe', 'overloaded', 'behind'].includes(error.details.reason)) throw error
+      return false
+    }
+  }
+
+  /** Pods of nobody start anew, and are judged as new ones are. Their service account may come a moment later. */
+  async #create(candidate: Candidate, object: JsonObject): Promise<void> {
+    const path = `/api/v1/namespaces/${encodeURIComponent(candidate.place.namespace)}/pods`
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await this.#parts.client.transport.send({ method: 'POST', path, body: object })
+        this.#done++
+        return
+      } catch (error) {
+        if (isAlreadyExists(error)) return
+        if (attempt === restoreAttempts) return void this.#failed.push(`${titleOf(candidate)}: ${messageOf(error)}`)
+        await delay(this.#parts.clock, restorePauseMs)
+      }
+    }
+  }
+}
+
+const titleOf = ({ place: { resource, namespace, name } }: Candidate): string => `${resource} ${namespace === '' ? name : `${namespace}/${name}`}`
+
+const lineOf = ({ candidate, kind, fields }: Planned): string => (kind === 'change' ? `~ ${titleOf(candidate)} (${fields.join(', ')})` : `+ ${titleOf(candidate)}`)

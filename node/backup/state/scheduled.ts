@@ -1,0 +1,47 @@
+// What the cluster knows of its backups on a schedule: the Secret that people set, and a record of how the last one ended, for `shoal status`.
+import { timestamp } from '../../base/clock.ts'
+import type { BackupStatus } from '../../base/control.ts'
+import { type Schedule, type ScheduleRecord, scheduleIn, scheduleSecret } from '../schedule.ts'
+import { objectIn } from '../../objects/access.ts'
+import { decodeObject } from '../../objects/encoding.ts'
+import { parseObject } from '../../peer/records.ts'
+import type { StateReader } from '../../store/types.ts'
+
+/** Where the record lies. */
+export const scheduleRecordKey = '/shoal/backup'
+
+const secretKey = `/registry/core/secrets/${scheduleSecret.namespace}/${scheduleSecret.name}`
+
+/** The fields of the Secret; undefined without a schedule. `state` shows Secrets as people wrote them. */
+export function scheduleFields(state: Pick<StateReader, 'get'>): { readonly [name: string]: string } | undefined {
+  const stored = state.get(secretKey)
+  if (stored === undefined || stored.terminating) return undefined
+  const data = objectIn(decodeObject(stored.value, undefined, stored.revision), 'data')
+  return Object.fromEntries(Object.entries(data).map(([name, value]) => [name, Buffer.from(String(value), 'base64').toString().trim()]))
+}
+
+/** The schedule, with what opens the bucket. Throws SHOAL_BAD_SCHEDULE. */
+export function readSchedule(state: Pick<StateReader, 'get'>): { readonly schedule: Schedule; readonly access: { readonly [name: string]: string } } | undefined {
+  const access = scheduleFields(state)
+  return access === undefined ? undefined : { schedule: scheduleIn(access), access }
+}
+
+/** How the last one ended. */
+export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRecord | undefined {
+  const record = parseObject(store.get(scheduleRecordKey)?.value)
+  if (record === undefined) return undefined
+  const text = <Name extends string>(name: Name): { readonly [name in Name]?: string } => (typeof record[name] === 'string' ? { [name]: record[name] } as { readonly [name in Name]: string } : {})
+  const number = <Name extends string>(name: Name): { readonly [name in Name]?: number } => (typeof record[name] === 'number' ? { [name]: record[name] } as { readonly [name in Name]: number } : {})
+  return { to: '', every: '', ...text('to'), ...text('every'), ...number('savedMs'), ...text('name'), ...number('sizeBytes'), ...number('failedMs'), ...text('reason') }
+}
+
+/** The same for people. */
+export function backupStatus(store: Pick<StateReader, 'get'>): BackupStatus | undefined {
+  const record = readScheduleRecord(store)
+  if (record === undefined) return undefined
+  const { to, every, savedMs, name, sizeBytes, failedMs, reason } = record
+  return {
+    to, every, ...(savedMs === undefined ? {} : { saved: timestamp(savedMs), name: name ?? '', sizeBytes: sizeBytes ?? 0 }),
+    ...(failedMs === undefined ? {} : { failed: timestamp(failedMs), reason: reason ?? '' }),
+  }
+}

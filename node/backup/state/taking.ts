@@ -1,0 +1,95 @@
+// Takes a backup of what this peer has of the state: all objects, as they were at one revision. It asks nobody, so it works without a
+// majority. The rows are found in portions, between which the daemon serves others; they never change, so they can be written at leisure.
+import { checkPassphrase } from '../file/sealing.ts'
+import type { BackupEntry, BackupHead, BackupKeys } from '../file/types.ts'
+import { writeBackup } from '../file/writer.ts'
+import { type Clock, timestamp } from '../../base/clock.ts'
+import { Pace } from '../../base/pace.ts'
+import type { ClusterKeys } from '../../peer/keys/cluster-keys.ts'
+import type { Peer } from '../../peer/peer.ts'
+import { expired } from '../../store/errors.ts'
+import type { StateReader, StoredValue } from '../../store/types.ts'
+import { keysElsewhere } from '../errors.ts'
+import { backupAttempts, backupPace, backupPortion } from './limits.ts'
+import { openSealed, secretsPrefix } from '../../peer/keys/secrets-at-rest.ts'
+
+/** Under this lie all objects of the API. */
+const objectPrefix = '/registry/'
+
+export interface TakingParts {
+  readonly store: StateReader
+  readonly peer: Pick<Peer, 'identity' | 'keys' | 'peers'>
+  readonly clock: Clock
+}
+
+/** By what a file is sealed, and whether the cluster's keys go with it. */
+export interface Sealed {
+  readonly passphrase: string
+  readonly withKeys: boolean
+}
+
+export interface Taken {
+  readonly head: Omit<BackupHead, 'seal'>
+  readonly content: AsyncIterable<Uint8Array>
+}
+
+/** A backup that can be read once. Throws SHOAL_KEYS_ELSEWHERE, SHOAL_BAD_PASSPHRASE. */
+export async function takeBackup({ store, peer, clock }: TakingParts, sealed?: Sealed): Promise<Taken> {
+  if (sealed !== undefined) checkPassphrase(sealed.passphrase)
+  const keys = sealed?.withKeys === true ? keysOf(peer) : undefined
+  const pace = new Pace(clock, backupPace)
+  const { revision, rows } = await rowsOf(store, pace)
+  const head = {
+    cluster: peer.identity.file.cluster, revision, objects: rows.length, made: timestamp(clock.wallMs()), newest: timestamp(store.appliedTimeMs()),
+  }
+  const data = peer.keys.dataKeys()
+  const open = (row: StoredValue): Uint8Array | undefined => {
+    if (sealed === undefined || data === undefined) return undefined
+    return openSealed(row.key, row.value, data.key) ?? (data.earlier === undefined ? undefined : openSealed(row.key, row.value, data.earlier))
+  }
+  return { head, content: writeBackup(head, entriesOf(rows, open), sealed === undefined ? undefined : { passphrase: sealed.passphrase, keys }, () => pace.rest()) }
+}
+
+/** All objects at one revision. Where so much is written that history forgets it meanwhile, it begins anew. */
+async function rowsOf(store: StateReader, pace: Pace): Promise<{ readonly revision: number; readonly rows: readonly StoredValue[] }> {
+  for (let attempt = 1; ; attempt++) {
+    const revision = store.revision()
+    const rows: StoredValue[] = []
+    try {
+      for (let remaining = 1; remaining > 0;) {
+        const after = rows.at(-1)?.key
+        const part = store.rangeAt(revision, objectPrefix, { limit: backupPortion, ...(after === undefined ? {} : { after }) })
+        rows.push(...part.items)
+        remaining = part.remaining
+        await pace.rest()
+      }
+      return { revision, rows }
+    } catch (error) {
+      if (!expired.is(error) || attempt === backupAttempts) throw error
+    }
+  }
+}
+
+/** In a sealed file Secrets are as people wrote them; one that nobody can open stays as it is. */
+function* entriesOf(rows: readonly StoredValue[], open: (row: StoredValue) => Uint8Array | undefined): Generator<BackupEntry> {
+  for (const row of rows) {
+    const { key, revision, value } = row
+    const plain = key.startsWith(secretsPrefix) ? open(row) : value
+    yield { key, revision, value: plain ?? value, isEncrypted: plain === undefined }
+  }
+}
+
+/** The keys by which the cluster signs and encrypts. Only voters can open them all. */
+function keysOf({ keys, peers }: Pick<Peer, 'keys' | 'peers'>): BackupKeys {
+  const authority = keys.authority()
+  const [token] = keys.tokenVerifiers()
+  const privateKey = token === undefined ? undefined : keys.tokenPrivateKey(token.keyId)
+  if (authority === undefined || token === undefined || privateKey === undefined) throw keysElsewhere.make({ holders: namesOf(keys, peers) })
+  const { key, earlier } = keys.dataKeys() ?? {}
+  return { authority, token: { ...token, privateKey }, data: [key, earlier].flatMap((one) => (one === undefined ? [] : [one.toString('base64')])) }
+}
+
+const namesOf = (keys: ClusterKeys, peers: Peer['peers']): readonly string[] => {
+  const signers = keys.signers()
+  return peers().filter(({ peer }) => signers.includes(peer)).map(({ name }) => name)
+}

@@ -1,0 +1,87 @@
+// What is due when a thread has started: to keep the compiled form of its sources for the next start, and to give memory back. V8 leaves
+// what starting has used there for as long as little is made anew, which in an idle daemon is for good.
+import { performance } from 'node:perf_hooks'
+import { getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+import { allowCompaction } from './compaction.ts'
+import { threadsWait } from '../kernel/run-queue.ts'
+import { keepCompiledCode } from '../linked/kept-code.ts'
+
+/** By then it has run what a start runs. Later: a daemon that is killed so soon comes back more slowly. */
+export const keepAfterMs = 4_000
+
+/** By then a peer has served its first requests, and has the state. Sooner: more garbage comes after it; later: memory is missed for longer. */
+const settledAfterMs = 30_000
+
+/**
+ * A thread that worked for more than this share of the last seconds is looked at again later. Everybody would wait for it: with 100,000
+ * objects it takes 200 ms. And as long as it works, V8 collects by itself, little by little.
+ */
+const restfulShare = 0.05
+/** The same for all threads together, in processors: every write waits for the peer thread and the log's, however little these have to do. */
+const restfulProcessShare = 0.2
+const lookMs = 5_000
+
+/** Whether a pause would be noticed, by the share of the last seconds that this thread has worked, and all threads of the process. */
+export const isAtWork = (threadShare: number, processShare: number): boolean => threadShare > restfulShare || processShare > restfulProcessShare
+
+/** So many looks without work are a rest, and no pause between two bursts. Collecting also drops compiled code that the next burst needs. */
+const restLooks = 4
+/** A process that takes more may have clients, who would notice a pause. */
+const idleProcessShare = 0.05
+/** A daemon that always has a little to do gives its memory back after so many looks. */
+const patienceLooks = 60
+
+/** Tells when a thread may stand still to give memory back. */
+export class Calm {
+  #looks: number
+
+  /** `looks`: for how many it is known to have been calm. */
+  constructor(looks = 0) {
+    this.#looks = looks
+  }
+
+  /** Whether now is the time, by the shares since the last look. */
+  look(threadShare: number, processShare: number): boolean {
+    this.#looks = isAtWork(threadShare, processShare) ? 0 : this.#looks + 1
+    return this.#looks >= (processShare > idleProcessShare ? patienceLooks : restLooks)
+  }
+}
+
+/** From here on a heap has many objects that stay. */
+export const largeHeapBytes = 100 * 1024 * 1024
+
+/** Call once, when the thread has what it runs. `collected` is called when it has given its memory back. */
+export function settle(collected?: () => void): void {
+  setTimeout(keepCompiledCode, keepAfterMs).unref()
+  setTimeout(() => collectIf(new Calm(), collected), settledAfterMs - restLooks * lookMs).unref()
+}
+
+/** Gives back what a burst has left that ended some time ago, as soon as nobody would notice. */
+export function collectAfterBurst(collected: () => void): void {
+  collectIf(new Calm(restLooks), collected)
+}
+
+function collectIf(calm: Calm, collected: (() => void) | undefined): void {
+  const before = performance.eventLoopUtilization()
+  const usedBefore = process.cpuUsage()
+  setTimeout(() => {
+    const { user, system } = process.cpuUsage(usedBefore)
+    // Peers of one machine come to rest together. If all collected at once, the leader would be silent for long enough to be replaced.
+    if (!calm.look(performance.eventLoopUtilization(before).utilization, (user + system) / 1000 / lookMs) || threadsWait()) return collectIf(calm, collected)
+    collectGarbage()
+    collected?.()
+  }, lookMs).unref()
+}
+
+/**
+ * Takes as long as what is in use is large: some 50 ms for the main thread of an idle peer. Only the last resort, as V8 calls it, also gives
+ * back the room for young objects, which work has filled. It takes twice as long, so a large heap keeps that.
+ */
+export function collectGarbage(): void {
+  allowCompaction()
+  setFlagsFromString('--expose-gc')
+  const collect: unknown = runInNewContext('gc')
+  const flavor = getHeapStatistics().used_heap_size < largeHeapBytes ? 'last-resort' : 'regular'
+  if (typeof collect === 'function') collect({ type: 'major', execution: 'sync', flavor })
+}

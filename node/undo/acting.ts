@@ -1,0 +1,124 @@
+// Carries out a plan to undo something, through the API like everybody else: one object after the other, in the order of the plan. What fails is
+// told with its object, and the others go on. Nothing is decided here.
+import type { UndoStep } from '../base/control.ts'
+import type { Clock } from '../base/clock.ts'
+import { delay } from '../base/clock.ts'
+import { messageOf } from '../base/errors.ts'
+import { ApiError, isAlreadyExists, isNotFound } from '../client/errors.ts'
+import type { Transport } from '../client/types.ts'
+import { mapField, objectsIn, stringIn, withFields } from '../objects/access.ts'
+import type { JsonObject } from '../objects/json.ts'
+import { kindOf, withOwners } from '../objects/returning/as-new.ts'
+import type { Return } from '../objects/returning/plan.ts'
+import { releasePatch } from '../objects/returning/volumes.ts'
+import { fieldOf } from '../base/control.ts'
+import { kindServedMs, kindServedPollMs } from './limits.ts'
+import { shownFields, shownStep } from './showing.ts'
+import type { UndoPlan } from './undo-plan.ts'
+
+export interface ActingDeps {
+  readonly transport: Transport
+  readonly clock: Clock
+  /** The path of an object's kind, in its namespace if it has one. */
+  readonly pathOf: (object: JsonObject) => string
+  /** Whether somebody has this uid now. */
+  readonly isThere: (uid: string) => boolean
+}
+
+/** Objects that the cluster makes as soon as it can, maybe before us: what people had added to them is put on top. */
+const madeByCluster = (object: JsonObject): boolean => kindOf(object) === '/ServiceAccount' && stringIn(object, 'metadata', 'name') === 'default'
+const isOwned = (object: JsonObject): boolean => objectsIn(object, 'metadata', 'ownerReferences').length > 0
+
+const nameOf = (object: JsonObject): string => encodeURIComponent(stringIn(object, 'metadata', 'name'))
+
+/** A Service whose addresses or ports somebody else has by now gets others. */
+const withoutAddresses = (service: JsonObject): JsonObject => mapField(service, 'spec', (spec) => withFields(spec, {
+  clusterIP: undefined, clusterIPs: undefined, healthCheckNodePort: undefined,
+  ports: objectsIn(spec, 'ports').map((port) => withFields(port, { nodePort: undefined })),
+}))
+
+/** Of a cluster that takes no writes every other object would be refused as well, each after a while. */
+function toldUnlessAway(error: unknown): string {
+  if (error instanceof ApiError && [503, 504].includes(error.code)) throw error
+  return messageOf(error)
+}
+
+class Acting {
+  readonly #deps: ActingDeps
+  /** Present uids by those that objects had. */
+  readonly #uids = new Map<string, string>()
+
+  constructor(deps: ActingDeps) {
+    this.#deps = deps
+  }
+
+  async create({ object, uid, releases, note }: Return): Promise<UndoStep> {
+    const { transport, isThere } = this.#deps
+    const owned = withOwners(object, (old) => this.#uids.get(old) ?? (isThere(old) ? old : undefined))
+    const notes = note === undefined ? [] : [note]
+    try {
+      if (releases !== undefined) await transport.send({ method: 'PATCH', path: `/api/v1/persistentvolumes/${encodeURIComponent(releases)}`, contentType: 'application/merge-patch+json', body: releasePatch })
+      const made = await this.#post(owned).catch((error: unknown) => {
+        const isTaken = kindOf(owned) === '/Service' && error instanceof ApiError && error.reason === 'Invalid' && /allocated|range/.test(error.message)
+        if (!isTaken) throw error
+        notes.push('others have its cluster IP or node ports by now: it got new ones')
+        return this.#post(withoutAddresses(owned))
+      })
+      this.#uids.set(uid, String(fieldOf(fieldOf(made, 'metadata'), 'uid')))
+    } catch (error) {
+      if (!isAlreadyExists(error) || !(madeByCluster(object) || isOwned(object))) return shownStep('create', object, { error: toldUnlessAway(error) })
+      if (madeByCluster(object)) return this.#complete(object)
+    }
+    return shownStep('create', object, notes.length === 0 ? {} : { note: notes.join('; ') })
+  }
+
+  /** The kind may be one whose definition has just returned. */
+  async #post(object: JsonObject): Promise<unknown> {
+    const { transport, clock, pathOf } = this.#deps
+    const untilMs = clock.bootMs() + kindServedMs
+    for (;;) {
+      try {
+        return await transport.send({ method: 'POST', path: pathOf(object), body: object })
+      } catch (error) {
+        if (!isNotFound(error) || clock.bootMs() >= untilMs) throw error
+        await delay(clock, kindServedPollMs)
+      }
+    }
+  }
+
+  async #complete(object: JsonObject): Promise<UndoStep> {
+    try {
+      await this.#deps.transport.send({ method: 'PATCH', path: `${this.#deps.pathOf(object)}/${nameOf(object)}`, contentType: 'application/merge-patch+json', body: object })
+      return shownStep('create', object)
+    } catch (error) {
+      return shownStep('create', object, { error: toldUnlessAway(error) })
+    }
+  }
+
+  async change(object: JsonObject): Promise<string | undefined> {
+    return this.#told(() => this.#deps.transport.send({ method: 'PUT', path: `${this.#deps.pathOf(object)}/${nameOf(object)}`, body: object }))
+  }
+
+  async remove(object: JsonObject): Promise<string | undefined> {
+    const preconditions = { uid: stringIn(object, 'metadata', 'uid') }
+    return this.#told(() => this.#deps.transport.send({ method: 'DELETE', path: `${this.#deps.pathOf(object)}/${nameOf(object)}`, body: { kind: 'DeleteOptions', apiVersion: 'v1', propagationPolicy: 'Background', preconditions } }))
+  }
+
+  async #told(send: () => Promise<unknown>): Promise<string | undefined> {
+    try {
+      await send()
+      return undefined
+    } catch (error) {
+      return toldUnlessAway(error)
+    }
+  }
+}
+
+/** Does what the plan says, and tells what became of each step in `done`. Throws the ApiError of a cluster that takes no writes. */
+export async function act(plan: UndoPlan, deps: ActingDeps, done: UndoStep[]): Promise<void> {
+  const acting = new Acting(deps)
+  const tell = (error: string | undefined): { readonly error?: string } => (error === undefined ? {} : { error })
+  for (const one of plan.returns) done.push(await acting.create(one))
+  for (const { object, fields } of plan.revisions) done.push(shownStep('change', object, { fields: shownFields(object, fields), ...tell(await acting.change(object)) }))
+  for (const object of plan.removals) done.push(shownStep('delete', object, tell(await acting.remove(object))))
+}

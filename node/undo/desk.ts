@@ -1,0 +1,200 @@
+// Answers what was changed, and takes it back: reads the journal of this peer, compares with the state as it is, and has the plan carried out
+// through the API. Everything is read anew with each question, since questions are rare and the journal is long.
+import { randomUUID } from 'node:crypto'
+import { timestamp } from '../base/clock.ts'
+import type { Clock } from '../base/clock.ts'
+import type { ChangesView, ChangeView, FieldChange, UndoLeft, UndoStep, UndoView } from '../base/control.ts'
+import { messageOf } from '../base/errors.ts'
+import type { Transport } from '../client/types.ts'
+import { objectsIn, stringIn } from '../objects/access.ts'
+import type { JsonObject } from '../objects/json.ts'
+import type { ResourceDefinition } from '../resources/types.ts'
+import type { Journal } from '../store/journal/journal.ts'
+import type { StateReader, StoredValue } from '../store/types.ts'
+import { noJournal, noSuchKind, undoBrokeOff } from './errors.ts'
+import { causeSpanMs } from './limits.ts'
+import { journalStatus } from './journal-status.ts'
+import { act } from './acting.ts'
+import { Changes, type Change } from './groups.ts'
+import { KindTable, placeOf } from './kinds.ts'
+import { selectShown, selectUndone, type Selection, type Wish } from './selecting.ts'
+import { programOf, shownChange, shownFields, shownLeft, shownStep } from './showing.ts'
+import { statesOf, together, type StatesByKey } from './states.ts'
+import { changedFields, planUndo, type ObjectStates, type UndoPlan } from './undo-plan.ts'
+
+export interface DeskDeps {
+  readonly name: string
+  readonly journal: Pick<Journal, 'entries' | 'reach'>
+  /** As the API shows it. */
+  readonly store: StateReader
+  readonly resources: readonly ResourceDefinition[]
+  /** A row of the past as the API would have shown it; undefined if nobody can read it any more. */
+  readonly reveal: (row: StoredValue) => StoredValue | undefined
+  /** Resolves once the state here shows every write that was acknowledged before. */
+  readonly fresh: () => Promise<unknown>
+  /** The API for an administrator, whose writes belong together by `session`. */
+  readonly transport: (session: string) => Transport
+  readonly clock: Clock
+}
+
+const definitions = '/registry/apiextensions.k8s.io/customresourcedefinitions/'
+
+/** The past as far as one question needs it. */
+interface Look {
+  readonly changes: Changes
+  readonly kinds: KindTable
+}
+
+export class ChangeDesk {
+  readonly #deps: DeskDeps
+
+  constructor(deps: DeskDeps) {
+    this.#deps = deps
+  }
+
+  /** What was changed. With one change or object named, also which fields. */
+  async list(wish: Wish, withCluster: boolean): Promise<ChangesView> {
+    const { journal, name } = this.#deps
+    const { changes, kinds } = await this.#look((wish.sinceMs ?? 0) - causeSpanMs)
+    const { changes: shown, wants } = selectShown(changes.all, wish, kinds, withCluster)
+    const states = wish.what === undefined ? undefined : await statesOf(journal, shown, wants)
+    const views = shown.map((change): ChangeView => {
+      const own = states?.get(change)
+      return shownChange(change, kinds, wants, own === undefined ? undefined : (key) => this.#fieldsOf(key, own, kinds))
+    })
+    const missed = changes.missed.filter(({ toMs }) => toMs >= (wish.sinceMs ?? 0)).map(({ fromMs, toMs }) => ({ from: timestamp(fromMs), to: timestamp(toMs) }))
+    return { peer: name, journal: journalStatus(journal.reach()), missed, changes: views }
+  }
+
+  /** What would be done, and with `isDone` what was done. */
+  async undo(wish: Wish, { isForced, isDone }: { readonly isForced: boolean; readonly isDone: boolean }): Promise<UndoView> {
+    const { changes, kinds } = await this.#look(0)
+    const selection = selectUndone(changes.all, wish, kinds)
+    const { states, lost } = await this.#statesNow(selection, changes.all, kinds)
+    const isThere = this.#ownersOf(states, kinds)
+    const plan = planUndo(states, { isThere, volume: (name) => this.#now(`/registry/core/persistentvolumes/${encodeURIComponent(name)}`, kinds) }, isForced)
+    const steps = isDone && plan.going.length === 0 ? await this.#act(plan, selection, kinds, isThere) : shownPlan(plan)
+    return {
+      changes: selection.changes.map((change) => shownChange(change, kinds, selection.wants)), steps,
+      conflicts: plan.conflicts.map(({ object, why }) => shownLeft(object, why)),
+      left: [...plan.left.flatMap(({ object, why }) => (why === undefined ? [] : [shownLeft(object, why)])), ...lost],
+      going: plan.going.map((object) => `${stringIn(object, 'kind')}/${stringIn(object, 'metadata', 'name')}`),
+    }
+  }
+
+  async #look(sinceMs: number): Promise<Look> {
+    const { name, journal, store, resources, reveal, fresh } = this.#deps
+    if (journal.reach().mostBytes === 0) throw noJournal.make({ name })
+    await fresh()
+    const kinds = new KindTable(resources)
+    const read = (row: StoredValue): JsonObject | undefined => {
+      const plain = reveal(row)
+      return plain === undefined ? undefined : kinds.read(plain)
+    }
+    const changes = new Changes(read)
+    for await (const entry of journal.entries(sinceMs)) {
+      // Of a kind that was deleted since, only the past knows the names.
+      for (const event of entry.events) for (const row of [event.previous, event.kind === 'put' ? event.value : undefined]) if (row?.key.startsWith(definitions) === true) kinds.define(kinds.read(row))
+      changes.add(entry)
+    }
+    for (const row of store.range(definitions).items) kinds.define(kinds.read(row))
+    return { changes, kinds }
+  }
+
+  #now(key: string, kinds: KindTable): JsonObject | undefined {
+    const row = this.#deps.store.get(key)
+    return row === undefined ? undefined : kinds.read(row)
+  }
+
+  #past(row: StoredValue | undefined, kinds: KindTable): JsonObject | undefined {
+    const plain = row === undefined ? undefined : this.#deps.reveal(row)
+    return plain === undefined ? undefined : kinds.read(plain)
+  }
+
+  #fieldsOf(key: string, states: StatesByKey, kinds: KindTable): readonly FieldChange[] | undefined {
+    const { before, after } = states.get(key) ?? {}
+    const object = before === undefined ? undefined : this.#past(after, kinds)
+    return object === undefined ? undefined : shownFields(object, changedFields(this.#past(before, kinds), object, kinds.of(placeOf(key)).shape))
+  }
+
+  async #statesNow({ changes, wants, object }: Selection, all: readonly Change[], kinds: KindTable): Promise<{ readonly states: readonly ObjectStates[]; readonly lost: readonly UndoLeft[] }> {
+    const stored = together(await statesOf(this.#deps.journal, changes, wants))
+    const states = new Map([...stored].map(([key, { before, after }]): [string, ObjectStates] => {
+      const since = this.#since(key, changes, all)
+      return [key, { before: this.#past(before, kinds), after: this.#past(after, kinds), now: this.#now(key, kinds), shape: kinds.of(placeOf(key)).shape, ...(since === undefined ? {} : { since }) }]
+    }))
+    const lost = [...stored].flatMap(([key, { before }]) => {
+      if (before === undefined || states.get(key)?.before !== undefined) return []
+      states.delete(key)
+      const { namespace, name } = placeOf(key)
+      return [{ kind: kinds.of(placeOf(key)).kind, namespace, name, why: 'it was encrypted under a key that the cluster has replaced twice since' }]
+    })
+    return { lost, states: object === undefined ? [...states.values()] : withWhatFollowed(object, states) }
+  }
+
+  /** Who has changed the object since, or something in it. */
+  #since(key: string, changes: readonly Change[], all: readonly Change[]): string | undefined {
+    const { group, resource, name } = placeOf(key)
+    const isNamespace = group === '' && resource === 'namespaces'
+    const last = changes.at(-1)
+    const later = all.slice(last === undefined ? 0 : all.indexOf(last) + 1).findLast((change) => change.by !== undefined && !changes.includes(change)
+      && (change.touches(key) || (isNamespace && change.objects.some((one) => one.verb !== 'deleted' && one.verb !== 'passing' && placeOf(one.key).namespace === name))))
+    if (later?.by === undefined) return undefined
+    const { by, id, lastMs } = later
+    return `${by.user} (${programOf(by)}) changed ${later.touches(key) ? 'it' : 'something in it'} at ${timestamp(lastMs)}, change ${id}`
+  }
+
+  /** Whether an owner of one of these objects is there, by the uid that it had. */
+  #ownersOf(states: readonly ObjectStates[], kinds: KindTable): (uid: string) => boolean {
+    const there = new Set(states.flatMap(({ before }) => objectsIn(before, 'metadata', 'ownerReferences').map((owner) => {
+      const key = kinds.keyOf({ apiVersion: stringIn(owner, 'apiVersion'), kind: stringIn(owner, 'kind'), name: stringIn(owner, 'name'), namespace: stringIn(before, 'metadata', 'namespace') })
+      return key === undefined ? '' : stringIn(this.#now(key, kinds), 'metadata', 'uid')
+    })))
+    return (uid) => uid !== '' && there.has(uid)
+  }
+
+  async #act(plan: UndoPlan, { changes }: Selection, kinds: KindTable, isThere: (uid: string) => boolean): Promise<readonly UndoStep[]> {
+    const { transport, clock } = this.#deps
+    const pathOf = (object: JsonObject): string => {
+      const path = kinds.pathOf(object)
+      if (path === undefined) throw noSuchKind.make({ word: stringIn(object, 'kind') })
+      return path
+    }
+    const done: UndoStep[] = []
+    try {
+      await act(plan, { transport: transport(randomUUID()), clock, pathOf, isThere }, done)
+    } catch (error) {
+      const all = plan.returns.length + plan.revisions.length + plan.removals.length
+      throw undoBrokeOff.make({ done: done.length, all, changes: changes.map(({ id }) => id), reason: messageOf(error) }, error)
+    }
+    return done
+  }
+}
+
+/** An object with what went because of it: everything in a namespace, everything that it owned. */
+function withWhatFollowed(key: string, states: ReadonlyMap<string, ObjectStates>): readonly ObjectStates[] {
+  const state = states.get(key)
+  if (state === undefined) return []
+  const { group, resource, name } = placeOf(key)
+  if (state.after !== undefined) return [state]
+  const isNamespace = group === '' && resource === 'namespaces'
+  const uids = new Set([stringIn(state.before, 'metadata', 'uid')])
+  const taken = new Set([key])
+  for (let before = 0; before < taken.size;) {
+    before = taken.size
+    for (const [other, { before: object }] of states) {
+      const isOwned = objectsIn(object, 'metadata', 'ownerReferences').some((owner) => uids.has(stringIn(owner, 'uid')))
+      const isItsVolume = uids.has(stringIn(object, 'spec', 'claimRef', 'uid'))
+      if (taken.has(other) || !(isOwned || isItsVolume || (isNamespace && placeOf(other).namespace === name))) continue
+      taken.add(other)
+      uids.add(stringIn(object, 'metadata', 'uid'))
+    }
+  }
+  return [...states].flatMap(([other, one]) => (taken.has(other) ? [one] : []))
+}
+
+const shownPlan = (plan: UndoPlan): readonly UndoStep[] => [
+  ...plan.returns.map(({ object, note }) => shownStep('create', object, note === undefined ? {} : { note })),
+  ...plan.revisions.map(({ object, fields }) => shownStep('change', object, { fields: shownFields(object, fields) })),
+  ...plan.removals.map((object) => shownStep('delete', object)),
+]

@@ -1,0 +1,8 @@
+// Limits of the controllers in this folder: how often they look, and how long they wait.
+
+/** How often the peer that makes backups on the schedule looks whether one is due. */
+export const backupLookMs = 5_000
+/** How long it waits for agreement on how a backup ended. */
+export const backupRecordCommitMs = 5_000
+/** A machine whose daemon is silent has this long to show that it runs; what the death of one costs grows by as much. */
+export const signOfLifeMs = 250

@@ -1,0 +1,58 @@
+// The loops that run on one peer at a time: controllers and the scheduler, each fenced by the epoch in which this peer holds the
+// work. A file of its own so that it is loaded last: no client and no Pod of this machine waits for it.
+import type { Random } from '../../protocol/base/random.ts'
+import type { ApiServer } from '../apiserver/api-server.ts'
+import type { Clock } from '../base/clock.ts'
+import type { Startable } from '../base/lifecycle.ts'
+import type { Logger } from '../base/logger.ts'
+import type { Metrics } from '../base/metrics.ts'
+import type { SharedObjects } from '../client/shared-objects.ts'
+import { createControllers } from '../controllers/manager.ts'
+import { mastersGroup } from '../identity/users.ts'
+import type { Peer } from '../peer/peer.ts'
+import { refuses } from '../platform/refusal.ts'
+import { afterLongTurn } from '../platform/turn.ts'
+import { createScheduler } from '../scheduler/scheduler.ts'
+import type { StateStore } from '../store/types.ts'
+import { signOfLifeMs } from './limits.ts'
+import { aggregationController } from './aggregation-controller.ts'
+import { apiServiceController } from './api-service-controller.ts'
+import { certificateSigner } from './certificate-signer.ts'
+import { scheduledBackup } from './scheduled-backup.ts'
+import { secretsAnew } from './secrets-anew.ts'
+
+/** What the works need of the daemon. */
+export interface WorksDeps {
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly metrics: Metrics
+  readonly random: Random
+  readonly store: StateStore
+  readonly peer: Peer
+  /** Starts a part, and stops it when the daemon ends. */
+  readonly run: <Part extends Startable>(part: Part) => Promise<Part>
+}
+
+/** Runs them here while the table of works says so. */
+export async function runWorks({ clock, logger, metrics, random, peer, run, store }: WorksDeps, api: ApiServer, apiPort: number, objects: SharedObjects): Promise<void> {
+  // Each term of holding a work writes under its own epoch: what it still has under way when the work is lost, and given back
+  // to this peer later, is refused.
+  const fenced = (name: string, work: string) => (epoch: number) => api.transport({ name, groups: [mastersGroup] }, () => ({ work, epoch }))
+  await run(
+    createControllers({
+      transport: fenced('system:kube-controller-manager', 'controllers'),
+      clock, logger, metrics, random, membership: peer.members, takeover: peer.takeover, works: peer.works, agreedTimeMs: () => store.appliedTimeMs(), objects, afterLongTurn,
+      refuses: (address, port) => refuses(address, port, signOfLifeMs),
+      // The cluster may get another authority.
+      get rootCa() { return peer.identity.authority },
+      get tokenKeyId() { return peer.keys.tokenVerifiers()[0]?.keyId },
+      more: [apiServiceController(apiPort), aggregationController, certificateSigner((csr, seconds) => peer.signing.user(csr, seconds)), secretsAnew(store, peer), scheduledBackup({ store, peer, clock, logger: logger.child('daemon') })],
+    }),
+  )
+  await run(
+    createScheduler({
+      transport: fenced('system:kube-scheduler', 'scheduler'),
+      clock, logger, metrics, random, membership: peer.members, works: peer.works, objects,
+    }),
+  )
+}

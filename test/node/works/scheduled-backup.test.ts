@@ -1,0 +1,83 @@
+// Backups on a schedule, into a bucket: made when they are due, few are kept, and people hear of one that failed.
+import { deepEqual, equal, match } from 'node:assert/strict'
+import { silentLogger } from '../../../node/base/logger.ts'
+import type { Controller, ControllerDeps } from '../../../node/controllers/controller.ts'
+import { backupStatus } from '../../../node/backup/state/scheduled.ts'
+import { scheduledBackup, type ScheduledParts } from '../../../node/works/scheduled-backup.ts'
+import { concealing } from '../../../node/peer/keys/secrets-at-rest.ts'
+import { BucketServer } from '../../support/bucket-server.ts'
+import { ManualClock } from '../../support/manual-clock.ts'
+import { SingleAgreed } from '../../support/single-agreed.ts'
+
+const dataKey = Buffer.alloc(32, 7)
+const hour = 3_600_000
+
+describe('works / scheduled backup', () => {
+  const server = new BucketServer()
+  before(() => server.start())
+  after(() => server.stop())
+
+  const make = () => {
+    const clock = new ManualClock()
+    const single = new SingleAgreed(clock)
+    const keys = { dataKey: () => dataKey, dataKeys: () => ({ key: dataKey, earlier: undefined, generation: 0 }) }
+    const peer = { identity: { file: { cluster: 'c1' } }, keys, agreed: single, peers: () => [] }
+    const told: string[] = []
+    const deps = { events: () => ({ event: (_object: unknown, _type: string, reason: string, message: string) => void told.push(`${reason}: ${message}`) }) } as unknown as ControllerDeps
+    const controller: Controller = scheduledBackup({ store: single.store, peer, clock, logger: silentLogger } as unknown as ScheduledParts)(deps)
+    const set = async (fields: { readonly [name: string]: string } | undefined): Promise<void> => {
+      const key = '/registry/core/secrets/kube-system/shoal-backup'
+      const data = Object.fromEntries(Object.entries(fields ?? {}).map(([name, value]) => [name, Buffer.from(value).toString('base64')]))
+      const write = fields === undefined ? { kind: 'delete' as const, key } : { kind: 'put' as const, key, value: Buffer.from(JSON.stringify({ metadata: {}, data })), terminating: false }
+      await concealing(single, () => dataKey).commit({ conditions: [], writes: [write] }, 1_000)
+    }
+    return { clock, told, set, look: () => controller.reconcile('backup', new AbortController().signal), status: () => backupStatus(single.store) }
+  }
+
+  it('saves when it is due, keeps the newest, and ends with its Secret', async () => {
+    const { clock, set, look, status } = make()
+    await look()
+    equal(status(), undefined)
+    await set({ to: 's3://backups/home', every: '1h', keep: '2', ...server.environment })
+    for (let turn = 0; turn < 4; turn++) {
+      await look()
+      await look()
+      clock.advance(hour)
+    }
+    equal(server.objects.size, 2)
+    deepEqual([status()?.to, status()?.failed, [...server.objects.keys()].at(-1)], ['s3://backups/home', undefined, `home/${status()?.name}`])
+    await set(undefined)
+    await look()
+    equal(status(), undefined)
+    equal(server.objects.size, 2)
+  })
+
+  it('says why one failed, keeps what there is, and tries again', async () => {
+    const { clock, told, set, look, status } = make()
+    server.objects.clear()
+    await set({ to: 's3://backups/away', every: '1h', keep: '1', ...server.environment })
+    await look()
+    const saved = status()?.saved
+    clock.advance(hour)
+    server.isFull = true
+    await look()
+    server.isFull = false
+    deepEqual([status()?.saved, server.objects.size], [saved, 1])
+    match(status()?.reason ?? '', /cannot save .* in s3:\/\/backups\/away/)
+    match(told.join(), /^BackupFailed: cannot save/)
+    await look()
+    equal(status()?.saved, saved)
+    clock.advance(hour / 6)
+    await look()
+    deepEqual([status()?.failed, status()?.saved === saved], [undefined, false])
+  })
+
+  it('says of a Secret what is wrong with it, once', async () => {
+    const { told, set, look, status } = make()
+    await set({ to: '/nas', every: 'sometimes' })
+    await look()
+    await look()
+    equal(told.length, 1)
+    match(status()?.reason ?? '', /--every sometimes/)
+  })
+})
