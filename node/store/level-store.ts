@@ -133,7 +133,7 @@ class LevelStore implements StateStore {
   }
 
   #close(): Promise<void> {
-    this.#local.close()
+    this.#local.stop()
     return this.#persister.close()
   }
 

@@ -164,7 +164,8 @@ export class LocalState implements StateReader {
     return this.#indexWaiters.wait(index, timeoutMs, signal)
   }
 
-  close(): void {
+  /** Ends all watches and waits. */
+  stop(): void {
     this.#hub.close()
     this.#revisionWaiters.close()
     this.#indexWaiters.close()

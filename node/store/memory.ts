@@ -63,8 +63,8 @@ class MemoryStore extends LocalState implements StateStore {
     return Promise.resolve(sink)
   }
 
-  override close(): Promise<void> {
-    super.close()
+  close(): Promise<void> {
+    this.stop()
     return Promise.resolve()
   }
 }

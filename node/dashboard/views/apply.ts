@@ -112,7 +112,7 @@ export function Apply(): JSX.Element {
     apply(source, (said) => {
       tell(said)
       if (said.length > 0 && said.every(({ ok }) => ok)) setApplied(source)
-    }).finally(() => setBusy(false))
+    }).catch((error: unknown) => tell([{ what: 'Apply', ok: false, text: wordsOf(error) }])).finally(() => setBusy(false))
   }
   const open = (event: Event): void => {
     if (!(event.target instanceof HTMLInputElement)) return

@@ -44,7 +44,7 @@ describe('peer / wire / copies', () => {
 
   it('a second machine is refused while the first answers', async () => {
     const [first, copy, again] = [link('one'), link('two', '192.0.2.9'), link('one')]
-    copies.admits('ant', first)
+    assert.equal(await copies.admits('ant', first), true)
     assert.equal(await copies.admits('ant', copy), false)
     assert.deepEqual(refused, [[copy, '192.0.2.1']])
     assert.equal(await copies.admits('ant', again), true)
@@ -52,7 +52,7 @@ describe('peer / wire / copies', () => {
 
   it('a machine takes the place of one that does not answer any more, or has gone', async () => {
     const [first, moved, restored] = [link('one'), link('two'), link('three')]
-    copies.admits('ant', first)
+    assert.equal(await copies.admits('ant', first), true)
     first.run = undefined
     assert.equal(await copies.admits('ant', moved), true)
     assert.equal(first.status, 'aborted')
@@ -79,7 +79,7 @@ describe('peer / wire / copies', () => {
 
   it('a machine that was refused does not take the place of one that only restarts, and may when that one stays away', async () => {
     const [first, copy, restarted] = [link('one'), link('two', '192.0.2.9'), link('three')]
-    copies.admits('ant', first)
+    assert.equal(await copies.admits('ant', first), true)
     assert.equal(await copies.admits('ant', copy), false)
     loses(first)
     clock.advance(copyTakesOverMs / 2)
@@ -93,7 +93,7 @@ describe('peer / wire / copies', () => {
 
   it('machines of versions that do not say which run they are count as one, but not as one that says it', async () => {
     const [first, second] = [link(''), link('')]
-    copies.admits('ant', first)
+    assert.equal(await copies.admits('ant', first), true)
     assert.equal(await copies.admits('ant', second), true)
     assert.equal(await copies.admits('ant', link('new')), false)
   })
