@@ -1,4 +1,4 @@
-# A peer in a container: the same daemon, with a containerd of its own for real Pods inside. docs/compose.md tells how the
+# A peer in a container: the same daemon, with a containerd of its own for real Pods inside. docs/containers.md tells how the
 # peers find each other. The base needs Debian bookworm's packages, Node 24 and npm; where no image registry is in reach,
 # node/cli/container/debian-base.sh makes such a base, to be named by --build-arg BASE=...
 ARG BASE=node:24-bookworm-slim
@@ -9,7 +9,7 @@ RUN apt-get update \
 WORKDIR /opt/shoal
 COPY package.json package-lock.json ./
 # The base has Node: the pinned one of the packages would be a second.
-RUN npm install --no-save --omit=dev --no-audit --no-fund --loglevel=error && rm -rf node_modules/node-linux-* /root/.npm
+RUN npm ci --omit=dev --no-audit --no-fund --loglevel=error && rm -rf node_modules/node-linux-* /root/.npm
 FROM packages
 COPY shoal ./
 COPY docs/examples docs/examples

@@ -11,7 +11,7 @@ const lock = '{\n  "packages": {\n    "node_modules/one": {\n      "version": "1
 /** It ends when the test lets it, and fails if the test says so. */
 const npm = `#!/usr/bin/env node
 const fs = require('node:fs')
-fs.appendFileSync('runs', 'x')
+fs.appendFileSync('runs', process.argv[2])
 const waiting = setInterval(() => {
   if (fs.existsSync('fail')) process.exit(3)
   if (!fs.existsSync('go')) return
@@ -50,7 +50,28 @@ describe('the launcher', () => {
       put('go')
     }
     deepEqual((await Promise.all(both)).map(({ stdout }) => stdout), ['ran\n', 'ran\n'])
-    equal(readFileSync(join(clone, 'runs'), 'utf8'), 'x')
+    equal(readFileSync(join(clone, 'runs'), 'utf8'), 'ci')
+  })
+
+  it('has npm check the first Node against the hash in the lock file', async () => {
+    const real = readFileSync(join(import.meta.dirname, '../../package-lock.json'), 'utf8')
+    rmSync(join(clone, '.cache/node'), { recursive: true })
+    put('package-lock.json', real)
+    put('debian/usr/bin/npm', '#!/bin/sh\necho "$1"\nexit 3\n')
+    await rejects(launch(), { code: 3, stderr: /^ci$/m })
+    const name = `node-linux-${process.arch}`
+    const entry = JSON.parse(real).packages[`node_modules/${name}`]
+    deepEqual(JSON.parse(readFileSync(join(clone, '.cache/node/package-lock.json'), 'utf8')).packages, {
+      '': { dependencies: { [name]: entry.version } },
+      [`node_modules/${name}`]: { ...entry, optional: false },
+    })
+  })
+
+  it('has a lock file with the packages of every platform, without which npm ci refuses it', () => {
+    const { packages } = JSON.parse(readFileSync(join(import.meta.dirname, '../../package-lock.json'), 'utf8'))
+    const locked = new Set(Object.keys(packages).map((folder) => folder.split('node_modules/').at(-1)))
+    const optional = Object.keys(packages).flatMap((folder) => Object.keys(packages[folder].optionalDependencies ?? {}))
+    deepEqual(optional.filter((name) => !locked.has(name)), [])
   })
 
   it('ends if npm fails, and tries again the next time', async () => {

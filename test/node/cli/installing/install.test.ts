@@ -103,7 +103,7 @@ describe('cli / installing / install', () => {
     put('home/debian/usr/bin/npm', "require('fs').cpSync('package-lock.json', 'node_modules/.package-lock.json')")
     mkdirSync(join(checkout, `.cache/node/node_modules/node-linux-${process.arch}/bin`), { recursive: true })
     symlinkSync(process.execPath, join(checkout, `.cache/node/node_modules/node-linux-${process.arch}/bin/node`))
-    const installs = (): boolean => spawnSync(join(checkout, 'shoal'), { env: { ...process.env, SHOAL_HOME: join(checkout, 'home') }, encoding: 'utf8' }).stderr.includes('npm install')
+    const installs = (): boolean => spawnSync(join(checkout, 'shoal'), { env: { ...process.env, SHOAL_HOME: join(checkout, 'home') }, encoding: 'utf8' }).stderr.includes('npm ci')
     const missing = { 'node_modules/tests': { version: '1.0.0', dev: true }, 'node_modules/elsewhere': { version: '1.0.0', optional: true } }
     locked({ 'node_modules/a': { version: '1.0.0' } })
     equal(installs(), true)
