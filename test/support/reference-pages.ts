@@ -1,4 +1,4 @@
-// Makes the reference pages from the declarations: every option, every error, every metric, found by the names of files; and the table of what
+// Makes the reference pages from the declarations: every command; every option, error and metric, found by the names of files; and the table of what
 // a stolen machine gives away, by which tests steal some.
 // The pages are committed; a test compares them, and `npm run docs` writes them.
 import { readdirSync, readFileSync } from 'node:fs'
@@ -7,7 +7,9 @@ import { pathToFileURL } from 'node:url'
 import { declaredErrors, type ErrorKind, type ErrorSpec } from '../../node/base/errors.ts'
 import type { MetricSpec } from '../../node/base/metrics.ts'
 import type { OptionSpec } from '../../node/base/options.ts'
+import { verbs } from '../../node/cli/verbs/registry.ts'
 import { environmentName } from '../../node/config/read.ts'
+import { commandsPage } from './commands-page.ts'
 import { theftsTable } from './thefts.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -93,6 +95,7 @@ function securityPage(): string {
 /** Every page with the file that holds it. */
 export async function referencePages(): Promise<ReadonlyMap<string, string>> {
   return new Map([
+    ['docs/commands.md', commandsPage(verbs)],
     ['docs/options.md', await optionsPage()],
     ['docs/errors.md', await errorsPage()],
     ['docs/metrics.md', await metricsPage()],
