@@ -1,5 +1,5 @@
 # Equal peers on one machine's Docker, as many as you like: docker-compose up -d --scale peer=5
-# They find each other through the volume `meeting`, and none of them is special. docs/compose.md explains it.
+# They find each other through the volume `meeting`, and none of them is special. docs/containers.md explains it.
 services:
   peer:
     image: ${SHOAL_IMAGE:-shoal}
