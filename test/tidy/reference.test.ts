@@ -1,6 +1,6 @@
-// The reference pages say what the code declares: options, errors, metrics, and what of the API is missing. The README leads to every
-// page and names every benchmark, and what pages link to or name as a path of the repository exists.
-import { deepEqual, equal } from 'node:assert/strict'
+// The reference pages say what the code declares: commands, options, errors, metrics, and what of the API is missing. The README is short
+// and leads to every page, every benchmark is documented, and what pages link to or name as a path of the repository exists.
+import { deepEqual, equal, ok } from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { discover, groupsOf } from '../../node/apiserver/documents/discovery.ts'
@@ -71,6 +71,12 @@ describe('tidy / reference', () => {
     const leadsTo = (from: string): readonly string[] => linksOf(from).map(({ file }) => file)
     deepEqual(pagesIn('docs').filter((page) => !leadsTo('README.md').includes(page)), [])
     deepEqual(pagesIn('docs/internals').filter((page) => !leadsTo('ARCHITECTURE.md').includes(page)), [])
+  })
+
+  it('the README stays a front page: at most 90 lines of at most 120 characters', () => {
+    const lines = textOf('README.md').trimEnd().split('\n')
+    ok(lines.length <= 90, `README.md has ${lines.length} lines; move the details to a page under docs/`)
+    deepEqual(lines.filter((line) => line.length > 120), [])
   })
 
   it('no link leads nowhere', () => {
