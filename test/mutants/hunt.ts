@@ -39,7 +39,7 @@ function replaced(source: string, edit: Edit): string {
 }
 
 /** Runs until a violation; answers who found it. */
-async function hunt(hunts: readonly Hunt[], untilMs: number): Promise<Omit<Catch, 'tookMs'>> {
+async function hunt(hunts: readonly Hunt[], budgetMs: number): Promise<Omit<Catch, 'tookMs'>> {
   const { seededRandom } = await import('../../protocol/base/random.ts')
   const { createEngine } = await import('../../protocol/engine/engine.ts')
   const { drawnLoops, drawnOptions } = await import('../../sim/options.ts')
@@ -77,7 +77,7 @@ async function hunt(hunts: readonly Hunt[], untilMs: number): Promise<Omit<Catch
   for (const [by, run] of attempts()) {
     const violation = await run()
     if (violation !== undefined) return { by, what: violation.message.split('\n')[0] ?? '' }
-    if (performance.now() > untilMs) break
+    if (process.cpuUsage().user / 1000 > budgetMs) break
   }
   return { by: undefined, what: '' }
 }
@@ -87,5 +87,5 @@ const mutant = mutants.find((one) => one.name === name)
 if (mutant !== undefined) infect(mutant)
 const startedMs = performance.now()
 const everywhere: readonly Hunt[] = [{ kind: 'storms', seeds: 300 }, { kind: 'seeds', seeds: 30 }, { kind: 'loops', seeds: 5 }]
-const found = await hunt(mutant?.hunts ?? everywhere, startedMs + Number(budgetMs))
+const found = await hunt(mutant?.hunts ?? everywhere, Number(budgetMs))
 console.log(JSON.stringify({ ...found, tookMs: Math.round(performance.now() - startedMs) } satisfies Catch))

@@ -1,6 +1,6 @@
 // Shows that the simulator has teeth: `node test/mutants/main.ts` runs every wrong variant of the protocol until something
 // catches it, says which seed did and how long it took, and ends with `N of N caught`. `--quick` gives each variant less
-// time, `--only TEXT` runs those whose names hold the text, `--jobs N` several at a time. The true source comes first.
+// time, `--only TEXT` runs those whose names hold the text, `--every N` each Nth, `--jobs N` several at a time. The true source comes first.
 import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { Catch } from './hunt.ts'
@@ -8,7 +8,7 @@ import { mutants } from './mutants.ts'
 
 const hunter = fileURLToPath(new URL('./hunt.ts', import.meta.url))
 
-/** How long a hunt may take before the variant counts as not caught. */
+/** How much processor time a hunt may take before the variant counts as not caught. */
 const budgetMs = 120_000
 const quickBudgetMs = 30_000
 
@@ -16,14 +16,12 @@ const quickBudgetMs = 30_000
 function hunted(name: string, timeMs: number): Promise<Catch> {
   const startedMs = performance.now()
   return new Promise((resolve) => {
-    const child = spawn(process.execPath, ['--no-warnings', hunter, name, String(timeMs)], { stdio: ['ignore', 'pipe', 'pipe'] })
+    const child = spawn('prlimit', [`--cpu=${(timeMs * 1.5) / 1000}`, process.execPath, '--no-warnings', hunter, name, String(timeMs)], { stdio: ['ignore', 'pipe', 'pipe'] })
     let out = ''
     let errors = ''
     child.stdout.on('data', (chunk: Buffer) => { out += chunk.toString() })
     child.stderr.on('data', (chunk: Buffer) => { errors += chunk.toString() })
-    const timer = setTimeout(() => child.kill('SIGKILL'), timeMs * 1.5)
-    child.on('exit', () => {
-      clearTimeout(timer)
+    child.on('close', () => {
       const tookMs = Math.round(performance.now() - startedMs)
       try {
         resolve({ ...JSON.parse(out), tookMs })
@@ -38,7 +36,8 @@ async function main(words: readonly string[]): Promise<number> {
   const value = (name: string): string | undefined => words.includes(name) ? words[words.indexOf(name) + 1] : undefined
   const timeMs = words.includes('--quick') ? quickBudgetMs : budgetMs
   const only = value('--only') ?? ''
-  const chosen = mutants.filter((one) => one.name.includes(only))
+  const every = Number(value('--every') ?? 1)
+  const chosen = mutants.filter((one, at) => one.name.includes(only) && at % every === 0)
   const truth = await hunted('', timeMs)
   if (truth.by !== undefined || truth.what !== '') {
     console.log(`the true source is caught by ${truth.by ?? 'nobody'}: ${truth.what}`)

@@ -1,5 +1,6 @@
 // The real engine and the real state machine under 300 seeds of faults, and the named scenarios; and the promise that a
-// seed replays to the last byte. A failure prints the options that were drawn and the end of the timeline.
+// seed replays to the last byte. A failure prints the options that were drawn and the end of the timeline. No test has a
+// time limit: all time is virtual, and the file runs in the processor time that others leave.
 import assert from 'node:assert/strict'
 import { createEngine } from '../../protocol/engine/engine.ts'
 import { describeOptions, drawnOptions } from '../../sim/options.ts'
@@ -20,7 +21,7 @@ function holds(options: RunOptions): void {
 }
 
 describe('sim / seeds', function () {
-  this.timeout(120_000)
+  this.timeout(0)
   for (let first = 1; first <= seeds; first += groupSize) {
     it(`seeds ${first} to ${first + groupSize - 1} keep every promise`, () => {
       for (let seed = first; seed < first + groupSize; seed++) holds(drawnOptions(seed, undefined, faultyMs))
@@ -35,7 +36,7 @@ describe('sim / seeds', function () {
 })
 
 describe('sim / liars', function () {
-  this.timeout(120_000)
+  this.timeout(0)
   for (const role of ['witness', 'guest'] as const) {
     it(`whatever a ${role} says that does not vote, it changes what is its own and stops nobody`, () => {
       const liars = scenarios.filter(({ options }) => options.liar === role)
@@ -46,6 +47,6 @@ describe('sim / liars', function () {
 })
 
 describe('sim / scenarios', function () {
-  this.timeout(60_000)
+  this.timeout(0)
   for (const { name, options } of scenarios) it(name, () => holds(options))
 })

@@ -1,6 +1,8 @@
 // What `shoal up` and `shoal down` promise the machine they run on: data that is kept, nothing left behind whatever was
 // killed before, peers that leave, invitations, images for everybody, and clear words for what cannot work.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -35,6 +37,18 @@ async function leftOf(home: string): Promise<readonly string[]> {
 const pidIn = (home: string, file: string): number => Number(readFileSync(join(home, file), 'utf8'))
 
 const childrenOf = (pid: number): readonly number[] => readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').filter((word) => word !== '').map(Number)
+
+/** Starts `shoal up`, and sends it and the programs that it runs a signal once it has reached a stage. */
+async function signalUp(home: string, signal: NodeJS.Signals, isReached: (said: string) => boolean) {
+  const child = spawn(join(import.meta.dirname, '../../../shoal'), ['up', '--home', home], { detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
+  const ended = once(child, 'close')
+  let said = ''
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (said += chunk.toString()))
+  await eventually('the stage of up', () => isReached(said), 60_000)
+  process.kill(-required(child.pid, 'a process'), signal)
+  const [status] = await ended
+  return { status, stderr: said }
+}
 
 describe('e2e / machine', function () {
   this.timeout(120_000)
@@ -198,7 +212,7 @@ wait $!
 
   it('up that is interrupted says what runs on, and up goes on from there', async () => {
     const own = freshHome()
-    const { status, stderr } = await run('timeout', ['--preserve-status', '-s', 'INT', '4', join(import.meta.dirname, '../../../shoal'), 'up', '--home', own])
+    const { status, stderr } = await signalUp(own, 'SIGINT', (said) => said.includes('machines run'))
     equal(status, 130)
     match(stderr, /Interrupted[^]*`shoal up` goes on from here, `shoal down` stops it/)
     const one = await TestCluster.upIn(own)
@@ -225,13 +239,18 @@ wait $!
   }
 
   it('kill -9 of up itself, at any stage: down leaves nothing', async () => {
-    // With namespaces not yet, half and wholly made; machines on their way; a cluster that forms.
-    for (const afterSeconds of ['0.6', '0.9', '1.3', '3']) {
+    const stages: Record<string, (own: string, said: string) => boolean> = {
+      'before its namespaces': (_, said) => said.includes('images are at'),
+      'while they are made': (own) => existsSync(join(own, 'yard.pid')),
+      'when they are made': (own) => existsSync(join(own, 'yard.sock')),
+      'while machines start': (own) => existsSync(join(own, 'm1/init.sh')),
+      'while the cluster forms': (_, said) => said.includes('made the cluster'),
+    }
+    for (const [stage, isReached] of Object.entries(stages)) {
       const own = freshHome()
-      const killed = run('timeout', ['-s', 'KILL', afterSeconds, join(import.meta.dirname, '../../../shoal'), 'up', '--home', own])
-      ok((await killed).status !== 0)
+      equal((await signalUp(own, 'SIGKILL', (said) => isReached(own, said))).status, null)
       equal((await shoal(own, 'down', '--purge')).status, 0)
-      deepEqual(await leftOf(own), [], `killed after ${afterSeconds} s`)
+      deepEqual(await leftOf(own), [], `killed ${stage}`)
     }
   })
 })

@@ -162,7 +162,7 @@ spec:
     image: busybox
     imagePullPolicy: IfNotPresent
     restartPolicy: Always
-    command: [sh, -c, 'trap "cat /shared/log; exit 0" TERM; while :; do sleep 0.1; done']
+    command: [sh, -c, 'trap "cat /shared/log; exit 0" TERM; echo listening; while :; do sleep 0.1; done']
     volumeMounts: [{ name: shared, mountPath: /shared }]
   containers:
   - name: main
@@ -253,13 +253,16 @@ describe('e2e / pods', function () {
     return items.map((event) => `${event.reason}: ${event.message}`).join('\n')
   }
 
-  it('one Pod with its image present is Ready within 3 s', async () => {
+  it('one Pod with its image present is Ready at the first attempt', async () => {
     await eventually('the default service account', async () => (await cluster.kubectl.run(['get', 'serviceaccount', 'default'])).status === 0)
     const startMs = performance.now()
     await cluster.apply(pod('quick', indented('command: [sleep, "100000"]')))
     await kubectl('wait', '--for=condition=Ready', 'pod/quick', '--timeout=30s')
-    const tookMs = report('apply to Ready', startMs)
-    ok(tookMs < 3_000, `took ${tookMs} ms`)
+    // `shoal bench start` holds the time against a bound.
+    report('apply to Ready', startMs)
+    await eventually('its events', async () => (await reasons('quick')).includes('Started'))
+    equal(await kubectl('get', 'events', '--field-selector', 'involvedObject.name=quick,type=Warning', '-o', 'name'), '')
+    equal((await status('quick'))?.containerStatuses?.[0]?.restartCount, 0)
   })
 
   it('environment, config maps, secrets, downward API, token, emptyDir, hostPath and init container arrive', async () => {
@@ -321,11 +324,12 @@ describe('e2e / pods', function () {
   })
 
   it('termination: the signal is heard, and grace is as long as the Pod says', async () => {
-    await cluster.apply(pod('polite', indented('command: [sh, -c, "trap \\"echo heard; exit 0\\" TERM; while :; do sleep 0.1; done"]')) + pod('deaf', indented('command: [sh, -c, "trap \\"\\" TERM; while :; do sleep 0.1; done"]')))
+    await cluster.apply(pod('polite', indented('command: [sh, -c, "trap \\"echo heard; exit 0\\" TERM; echo listening; while :; do sleep 0.1; done"]')) + pod('deaf', indented('command: [sh, -c, "trap \\"\\" TERM; while :; do sleep 0.1; done"]')))
     await kubectl('wait', '--for=condition=Ready', 'pod/polite', 'pod/deaf', '--timeout=30s')
     const logs = cluster.kubectl.start(['logs', '-f', 'polite'])
     let seen = ''
     logs.stdout?.on('data', (chunk: Buffer) => (seen += chunk.toString()))
+    await eventually('its log to be followed', () => seen.includes('listening'))
     let startMs = performance.now()
     await kubectl('delete', 'pod', 'polite')
     report('a Pod that hears the signal is gone', startMs)
@@ -429,9 +433,9 @@ spec:
     let seen = ''
     logs.stdout?.on('data', (chunk: Buffer) => (seen += chunk.toString()))
     equal(await inside('hooked', 'cat /shared/log'), 'began\n')
-    await new Promise((resolve) => setTimeout(resolve, 500))
+    await eventually('its log to be followed', () => seen === 'listening\n')
     await kubectl('delete', 'pod', 'hooked')
-    await eventually('the whole order', () => seen === 'began\nhook\nsignal\n')
+    await eventually('the whole order', () => seen === 'listening\nbegan\nhook\nsignal\n')
     logs.kill()
   })
 

@@ -14,11 +14,14 @@ describe('daemon / restart pause', function () {
   const file = join(folder, 'starts/daemon')
   after(() => rmSync(folder, { recursive: true }))
 
+  // In the place of sleep is a program that says for how long it was asked to.
+  writeFileSync(join(folder, 'sleep'), '#!/bin/sh\necho "$1"\n', { mode: 0o755 })
+
+  /** Answers the seconds of the pause. */
   const run = async (): Promise<number> => {
-    const startMs = performance.now()
-    const { status, stderr } = await runCommand(script, [file])
+    const { status, stdout, stderr } = await runCommand('env', [`PATH=${folder}:/usr/bin:/bin`, script, file])
     equal(status, 0, stderr)
-    return (performance.now() - startMs) / 1000
+    return Number(stdout)
   }
 
   it('lets three starts in a row go at once, and then counts', async () => {
@@ -26,13 +29,13 @@ describe('daemon / restart pause', function () {
     for (let start = 0; start < 3; start++) await run()
     ok(Number(readFileSync(file, 'utf8').split(' ')[1]) <= 3)
     writeFileSync(file, `${uptime()} 3\n`)
-    ok(await run() >= 2)
+    equal(await run(), 2)
     equal(readFileSync(file, 'utf8').split(' ')[1], '4\n')
   })
 
   it('begins anew when the last one ran for a while', async () => {
     writeFileSync(file, `${uptime() - 31} 9\n`)
-    ok(await run() < 2)
+    equal(await run(), 0)
     equal(readFileSync(file, 'utf8').split(' ')[1], '0\n')
   })
 })

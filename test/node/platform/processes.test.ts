@@ -1,5 +1,5 @@
 // Programs run to their end: what they say, how they end, and what happens to those that do not start or do not end.
-import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { deepEqual, equal, match } from 'node:assert/strict'
 import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -38,18 +38,18 @@ describe('platform / processes', () => {
   it('does not wait for what cannot be killed', async () => {
     // As a program that hangs in the kernel, one in a session of its own keeps the pipe open.
     const folder = mkdtempSync(join(tmpdir(), 'shoal-unkillable-'))
-    const words = (mark: string) => ['-c', `echo begun; setsid sh -c ': > "$0"; sleep 10' "$0" & sleep 60`, join(folder, mark)]
+    const words = (mark: string) => ['-c', `echo begun; setsid sh -c ': > "$0"; sleep 10; : > "$0.ended"' "$0" & sleep 60`, join(folder, mark)]
     const release = keepShells()
     const end = new AbortController()
     const running = [runCommand('sh', words('by-shell'), { signal: end.signal }), runCommand('sh', words('by-node'), { signal: end.signal, cwd: '/' })]
     await eventually('both have left their session', () => readdirSync(folder).length === 2)
-    const killedMs = performance.now()
     end.abort()
     const results = await Promise.all(running)
+    const marks = readdirSync(folder).sort()
     release()
     rmSync(folder, { recursive: true })
     deepEqual(results.map(({ status, stdout }) => [status, stdout]), [[137, 'begun\n'], [137, 'begun\n']])
-    ok(performance.now() - killedMs < 2_400)
+    deepEqual(marks, ['by-node', 'by-shell'], 'neither has ended')
   })
 
   it('ends a program with all that it started when it is called off, before it begins as well', async () => {
