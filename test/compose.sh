@@ -1,5 +1,5 @@
 #!/bin/bash
-# npm run test:compose: installs Debian's Docker, docker-compose (1 and 2) and debootstrap where they are missing, and runs the tests of clusters
+# compose.sh FILE…: installs Debian's Docker, docker-compose (1 and 2) and debootstrap where they are missing, and runs these tests of clusters
 # in compose. They use the Docker daemon that answers, or one of their own that leaves nothing behind. Root only.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -22,4 +22,4 @@ if [ ! -x "$client/docker-compose" ]; then
   install "$(find "$package/usr" -name docker-compose -type f -size +1M)" "$client/docker-compose"
   rm -r "$package"
 fi
-exec test/run.sh compose
+exec mocha --timeout 360000 --require ./test/support/compose/setup.ts "$@"

@@ -49,6 +49,9 @@ export function run(file: string, args: readonly string[], environment = process
   })
 }
 
+/** Whether an earlier cluster has made the images that every later one is given. */
+export const hasImages = (): boolean => existsSync(imageCache)
+
 /** A fresh folder with a short path, with the made images in it when there are any. */
 export function freshHome(): string {
   const home = mkdtempSync(join(tmpdir(), 'shoal-e2e-'))

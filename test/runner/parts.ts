@@ -1,0 +1,118 @@
+// All jobs of the test runner, and the parts that name groups of them. CONTRIBUTING.md says which part runs when.
+import { readdirSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import type { Job } from './job.ts'
+
+const isRoot = process.getuid?.() === 0
+
+/** Units make mounts and networks of their own: an ordinary user is root of a user namespace for them. */
+const asRoot = isRoot ? '' : 'unshare --user --map-root-user --map-auto --mount'
+
+/**
+ * A cluster that root makes has routes, rules and forwarding in the network namespace of who made it. In one of its own it disturbs
+ * no other cluster, and no packet leaves the machine. An ordinary user's cluster has one anyway.
+ */
+const inOwnNetwork = isRoot ? `unshare --net sh -c 'ip link set lo up && exec "$@"' sh` : ''
+
+/** For jobs that download packages, and so make their clusters in the machine's own network namespace. */
+const hostNetwork = 'host network'
+
+/** A cluster waits most of its time: three fit on two cores. */
+const clusterCores = 0.6
+
+const types: Job = { name: 'types', command: 'tsc --noEmit && tsc --noEmit -p node/dashboard && oxlint', cores: 1 }
+
+/** Made once, ahead of the jobs that would make them at the same time. */
+const images: Job = { name: 'images', command: 'node test/runner/images.ts', cores: 1, lock: hostNetwork }
+
+/** The most that the unit tests use: beyond that, the longest files decide. */
+const unitCores = Math.min(availableParallelism(), 4)
+const unit: Job = { name: 'unit', command: `${asRoot} test/runner/unit.sh ${unitCores + 1} $(id -u)`, cores: unitCores, after: [images.name] }
+const sim: Job = { name: 'sim', command: 'mocha test/sim/seeds.test.ts', cores: 0 }
+
+const kubeletTest = 'test/integration/kubelet-containerd.test.ts'
+const containerd: Job = { name: 'containerd', command: `${asRoot} mocha ${kubeletTest}`, cores: clusterCores, after: [images.name] }
+const containerd2: Job = {
+  name: 'containerd-2',
+  command: `newer=$(test/later-package.sh forky containerd) && PATH=$newer/usr/bin:$PATH ${asRoot} mocha ${kubeletTest} \
+    test/node/kubelet/runtime/cri.test.ts test/node/kubelet/images/pulling.test.ts`,
+  cores: clusterCores,
+  after: [images.name],
+}
+
+/** Peers in one process that have to wait for long, as for a server that falls silent. */
+const waiting: Job = { name: 'waiting', command: `${asRoot} mocha --parallel --jobs 3 'test/node/**/*.long.test.ts'`, cores: 2 * clusterCores }
+
+const downloading = ['packed', 'policies', 'packaged-machines']
+
+/** A job for each test file in a folder of test/e2e. Those named in `longest` come first, so that no long one runs alone at the end. */
+function clusterJobs(folder: string, longest: readonly string[]): readonly Job[] {
+  const files = readdirSync(join(import.meta.dirname, '../..', folder)).filter((file) => file.endsWith('.test.ts'))
+  const names = new Set([...longest, ...files.map((file) => file.replace('.test.ts', ''))])
+  return [...names].map((name) => {
+    const job = { name: `e2e-${name}`, cores: clusterCores, after: [images.name] }
+    const command = `mocha --timeout 400000 ${folder}/${name}.test.ts`
+    return downloading.includes(name) ? { ...job, command, lock: hostNetwork } : { ...job, command: `${inOwnNetwork} ${command}` }
+  })
+}
+
+const named = (jobs: readonly Job[], ...names: readonly string[]): readonly Job[] => jobs.filter(({ name }) => names.includes(name))
+
+const cluster = [...clusterJobs('test/e2e', ['faults']), containerd]
+const apartClusters = clusterJobs('test/e2e/apart', ['installed', 'packed', 'machine', 'policies', 'disks', 'upgrade'])
+const packaged = named(apartClusters, 'e2e-packaged-machines')
+const apart = [...apartClusters.filter((job) => !packaged.includes(job)), waiting, containerd2]
+
+/** Where it matters most who makes the machines, root or an ordinary user. */
+const rootless = [...named(apartClusters, 'e2e-machine', 'e2e-pods'), containerd, containerd2]
+const asUser: Job = { name: 'as-user', command: 'test/runner/as-user.sh rootless', cores: 3 * clusterCores, after: [containerd2.name] }
+
+const browser: Job = { name: 'browser', command: "mocha --timeout 60000 'test/browser/*.test.ts'", cores: 2 * clusterCores }
+
+const mutants: Job = { name: 'mutants', command: 'node test/mutants/main.ts --jobs 2', cores: 0 }
+const mutantsSample: Job = { name: 'mutants-sample', command: 'node test/mutants/main.ts --every 8', cores: 0 }
+const membershipScale: Job = { name: 'membership-scale', command: 'node test/protocol/membership/long.ts', cores: 0 }
+const chaos: Job = { name: 'chaos', command: `${inOwnNetwork} node test/chaos/main.ts --minutes 2 --seed 7`, cores: 2 * clusterCores, after: [images.name] }
+
+const compose: Job = { name: 'compose', command: "test/compose.sh --parallel --jobs 2 'test/e2e/compose/*.test.ts'", cores: 3 * clusterCores, lock: hostNetwork }
+const composeSample: Job = { name: 'compose-sample', command: 'test/compose.sh test/e2e/compose/client.test.ts', cores: 2 * clusterCores, lock: hostNetwork }
+
+/** Whole machines are emulated, and need all of two cores. They share one folder and one network namespace. */
+const machineImage: Job = { name: 'machine-image', command: 'test/machines/machines.sh image', cores: clusterCores }
+const onWholeMachines = { cores: 2, after: [machineImage.name], lock: 'whole machines' }
+const machines: Job = { name: 'machines', command: "mocha --timeout 1800000 'test/machines/*.test.ts'", ...onWholeMachines }
+const machine: Job = { name: 'machine', command: "mocha --timeout 900000 test/machines/ufw.test.ts --fgrep 'documented ports'", ...onWholeMachines }
+
+const ifRoot = (...jobs: readonly Job[]): readonly Job[] => (isRoot ? jobs : [])
+
+const npmTest = [types, sim, unit, ...cluster]
+/** What CI runs whole. */
+const whole = [...npmTest, ...ifRoot(browser), ...apart, ...ifRoot(asUser)]
+/** What is too long for CI, which runs a sample of the first three. */
+const long = [mutants, ...ifRoot(compose, machines, ...packaged), membershipScale, chaos]
+
+/** Groups of jobs, in the order in which they start. The name of a job is a part as well. */
+export const parts: { readonly [name: string]: readonly Job[] } = {
+  default: npmTest,
+  cluster,
+  'sim+cluster': [sim, ...cluster],
+  apart,
+  rootless,
+  packaged,
+  ci: [mutantsSample, ...npmTest, ...ifRoot(composeSample, machineImage), ...whole, ...ifRoot(machine)],
+  long,
+  all: [...whole, ...long],
+}
+
+/** Every job, also those that only root can run. */
+export const allJobs: readonly Job[] = [...new Set([
+  images, ...Object.values(parts).flat(), asUser, browser, compose, composeSample, machineImage, machines, machine,
+])]
+
+/** The jobs of a part, or the job of that name; undefined if there is neither. */
+export function jobsOf(name: string): readonly Job[] | undefined {
+  if (Object.hasOwn(parts, name)) return parts[name]
+  const job = allJobs.find((one) => one.name === name)
+  return job === undefined ? undefined : [job]
+}

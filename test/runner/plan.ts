@@ -1,0 +1,36 @@
+// Decides which jobs of a test run there are, and which of them start next. Pure: main.ts starts them.
+import { required } from '../../protocol/base/assert.ts'
+import type { Job } from './job.ts'
+
+/** Where a run stands. */
+export interface Progress {
+  /** In the order in which they are to start. */
+  readonly waiting: readonly Job[]
+  readonly running: readonly Job[]
+  /** Names of the jobs that have passed. */
+  readonly passed: ReadonlySet<string>
+}
+
+/** The wanted jobs, each once, with the jobs of `known` that they wait for ahead of them. */
+export function withPrerequisites(wanted: readonly Job[], known: readonly Job[]): readonly Job[] {
+  const named = (name: string): Job => required(known.find((job) => job.name === name), `a job named ${name}`)
+  const chain = (job: Job): readonly Job[] => [...(job.after ?? []).map(named).flatMap(chain), job]
+  return [...new Set(wanted.flatMap(chain))]
+}
+
+/** The jobs that start now on a machine with so many cores. */
+export function jobsToStart({ waiting, running, passed }: Progress, cores: number): readonly Job[] {
+  const starting: Job[] = []
+  let isFull = false
+  for (const job of waiting) {
+    const others = [...running, ...starting]
+    const isReady = (job.after ?? []).every((name) => passed.has(name))
+    const isLocked = job.lock !== undefined && others.some(({ lock }) => lock === job.lock)
+    if (!isReady || isLocked) continue
+    const busyCores = others.reduce((sum, other) => sum + other.cores, 0)
+    // Small jobs do not overtake a large one that waits for room: it would never get any.
+    if (job.cores > 0 && busyCores > 0 && busyCores + job.cores > cores) isFull = true
+    if (job.cores === 0 || !isFull) starting.push(job)
+  }
+  return starting
+}

@@ -1,0 +1,42 @@
+// The last lines of a test run: the slowest jobs and tests, what failed, and the sum. Pure.
+import type { Job, Outcome } from './job.ts'
+
+const slowestShown = 10
+
+interface Timed {
+  readonly name: string
+  readonly seconds: number
+}
+
+/** The tests whose time mocha has printed. */
+function timedTests({ job, output }: Outcome): readonly Timed[] {
+  const lines = [...output.matchAll(/✔ (.*) \((\d+)ms\)$/gm)]
+  return lines.map(([, title, ms]) => ({ name: `${job.name}: ${title}`, seconds: Number(ms) / 1000 }))
+}
+
+function slowest(what: string, all: readonly Timed[]): readonly string[] {
+  const shown = all.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestShown)
+  const lines = shown.map(({ name, seconds }) => `${seconds.toFixed(0).padStart(6)} s  ${name}`)
+  return lines.length === 0 ? [] : [`The slowest ${what}:`, ...lines]
+}
+
+/** The sum of mocha's lines such as `12 passing`. */
+function counted(output: string, word: 'passing' | 'failing'): number {
+  const lines = [...output.matchAll(new RegExp(`^  (\\d+) ${word}`, 'gm'))]
+  return lines.reduce((sum, [, count]) => sum + Number(count), 0)
+}
+
+/** `notRun` are the jobs whose prerequisites failed. A job that fails outside of a test counts as one failed test. */
+export function summary(outcomes: readonly Outcome[], notRun: readonly Job[], seconds: number): readonly string[] {
+  const failures = outcomes.filter(({ passed }) => !passed)
+  const passedTests = outcomes.reduce((sum, { output }) => sum + counted(output, 'passing'), 0)
+  const failedTests = failures.reduce((sum, { output }) => sum + Math.max(1, counted(output, 'failing')), 0)
+  return [
+    ...slowest('jobs', outcomes.map(({ job, seconds: took }) => ({ name: job.name, seconds: took }))),
+    ...slowest('tests', outcomes.flatMap(timedTests)),
+    ...failures.map(({ job }) => `FAILED: ${job.name}`),
+    ...notRun.map(({ name }) => `NOT RUN: ${name}`),
+    `${outcomes.length} jobs in ${seconds.toFixed(0)} s`,
+    `${passedTests} passed, ${failedTests} failed`,
+  ]
+}
