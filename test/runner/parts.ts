@@ -60,9 +60,11 @@ function clusterJobs(folder: string, longest: readonly string[]): readonly Job[]
 const named = (jobs: readonly Job[], ...names: readonly string[]): readonly Job[] => jobs.filter(({ name }) => names.includes(name))
 
 const cluster = [...clusterJobs('test/e2e', ['faults']), containerd]
-const apartClusters = clusterJobs('test/e2e/apart', ['installed', 'packed', 'machine', 'policies', 'disks', 'upgrade'])
+const apartClusters = clusterJobs('test/e2e/apart', ['installed', 'packed', 'machine', 'pods', 'disks', 'upgrade', 'policies'])
 const packaged = named(apartClusters, 'e2e-packaged-machines')
-const apart = [...apartClusters.filter((job) => !packaged.includes(job)), waiting, containerd2]
+/** They copy and pack all of node_modules. e2e-upgrade and e2e-debian-package are their sample. */
+const installations = named(apartClusters, 'e2e-installed', 'e2e-packed')
+const apart = [containerd2, waiting, ...apartClusters.filter((job) => !packaged.includes(job))]
 
 /** Where it matters most who makes the machines, root or an ordinary user. */
 const rootless = [...named(apartClusters, 'e2e-machine', 'e2e-pods'), containerd, containerd2]
@@ -88,9 +90,9 @@ const ifRoot = (...jobs: readonly Job[]): readonly Job[] => (isRoot ? jobs : [])
 
 const npmTest = [types, sim, unit, ...cluster]
 /** What CI runs whole. */
-const whole = [...npmTest, ...ifRoot(browser), ...apart, ...ifRoot(asUser)]
-/** What is too long for CI, which runs a sample of the first three. */
-const long = [mutants, ...ifRoot(compose, machines, ...packaged), membershipScale, chaos]
+const whole = [...npmTest, ...ifRoot(asUser, browser), ...apart.filter((job) => !installations.includes(job))]
+/** What is too long for CI. */
+const long = [mutants, membershipScale, ...ifRoot(...packaged), chaos, ...installations, ...ifRoot(compose, machines)]
 
 /** Groups of jobs, in the order in which they start. The name of a job is a part as well. */
 export const parts: { readonly [name: string]: readonly Job[] } = {
@@ -100,7 +102,7 @@ export const parts: { readonly [name: string]: readonly Job[] } = {
   apart,
   rootless,
   packaged,
-  ci: [mutantsSample, ...npmTest, ...ifRoot(composeSample, machineImage), ...whole, ...ifRoot(machine)],
+  ci: [...npmTest, mutantsSample, ...ifRoot(composeSample, machineImage), ...whole, ...ifRoot(machine)],
   long,
   all: [...whole, ...long],
 }
