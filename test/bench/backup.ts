@@ -1,5 +1,6 @@
 // How long it takes to bring 100,000 objects into a cluster of three from a backup, and to save them again; and how long others wait
 // meanwhile, who read and write at a steady pace through the same peer. The file is made here, so that nothing has to be created first.
+// The baselines are the raw cost of the same objects, and what the others wait while nothing else happens.
 import { createWriteStream, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -10,13 +11,18 @@ import type { Client } from '../../node/client/client.ts'
 import { configMaps } from '../../node/client/resource-types.ts'
 import { shoal } from '../support/cluster.ts'
 import { BenchCluster, describeLoad } from './cluster.ts'
-import { answer, benchOptions, type Figure, median, rounded } from './figures.ts'
+import { answer, benchOptions, type Figure, rounded } from './figures.ts'
 import { quantile } from './load.ts'
+import { rawLoadSeconds, rawSaveSeconds } from './parts/raw-costs.ts'
+import { compared, inTurns, pick, type Turn } from './turns.ts'
 
-const bounds = { saveSeconds: 10, restoreSeconds: 60, othersP99Ms: 100 } as const
+/** Ratios to the baselines. */
+const bounds = { saved: { time: 25, othersP99: 6 }, restored: { time: 200, othersP99: 20 } } as const
 const sizes = { full: { objects: 100_000, rounds: 3 }, quick: { objects: 5_000, rounds: 1 } } as const
 const everyMs = 20
 const calmMs = 5_000
+/** For the answers that this process could not take while it computed a raw cost. */
+const drainMs = 500
 const namespaces = 100
 const name = 'others'
 
@@ -56,17 +62,40 @@ class Others {
     await Promise.all(under)
   }
 
-  /** The p99 of what was asked since the last call. */
-  p99(): number {
+  /** That quantile of what was asked since the last call. */
+  waitedMs(share: number): number {
     const samples = this.#samples
     this.#samples = []
-    return rounded(quantile(samples, 0.99))
+    return rounded(quantile(samples, share))
   }
 
   async end(): Promise<void> {
     this.#isOver = true
     await this.#running
   }
+}
+
+/** How long something took, and how long the others waited. */
+interface Sample {
+  readonly seconds: number
+  readonly othersMs: number
+}
+
+/** The raw cost, and then the others' p90 in a cluster at rest: the p99 of so few requests would be chance. */
+async function baselineOf(rawSeconds: () => number, others: Others): Promise<Sample> {
+  const seconds = rawSeconds()
+  await new Promise((resolve) => setTimeout(resolve, drainMs))
+  others.waitedMs(0.9)
+  await new Promise((resolve) => setTimeout(resolve, calmMs))
+  return { seconds, othersMs: others.waitedMs(0.9) }
+}
+
+function figuresOf(count: number, what: keyof typeof bounds, turns: readonly Turn<Sample>[]): readonly Figure[] {
+  const { time, othersP99 } = bounds[what]
+  return [
+    ...compared({ name: `${count} objects ${what}`, unit: 's', baseline: 'the raw cost', limit: { atMost: time } }, pick(turns, ({ seconds }) => seconds)),
+    ...compared({ name: `p99 of others while they are ${what}`, unit: 'ms', baseline: 'their p90 at rest', limit: { atMost: othersP99 } }, pick(turns, ({ othersMs }) => othersMs)),
+  ]
 }
 
 /** Runs the command against the first peer; answers the seconds that it took. */
@@ -83,29 +112,20 @@ async function measure(cluster: BenchCluster, { objects: count, rounds }: { read
   await pipeline(Readable.from(writeBackup(about, objects(count))), createWriteStream(file))
   const client = await cluster.client(cluster.names[0] ?? '')
   await client.resource(configMaps).create({ metadata: { name, namespace: 'default' } })
+  // Made anew for each turn: kept, they would lengthen the garbage collections of this process, which the others would feel.
+  const parsed = (): readonly object[] => Array.from(objects(count), ({ value }): object => JSON.parse(Buffer.from(value).toString()))
   const others = new Others(client)
+  const run = async (verb: 'restore' | 'backup'): Promise<Sample> => {
+    const seconds = await timed(cluster, verb, file)
+    const othersMs = others.waitedMs(0.99)
+    say(`${verb}: ${seconds.toFixed(1)} s, ${(statSync(file).size / 1_000_000).toFixed(1)} MB; others' p99 ${othersMs} ms`)
+    return { seconds, othersMs }
+  }
   try {
+    const restores = await inTurns(1, { ours: () => run('restore'), baseline: () => baselineOf(() => rawLoadSeconds(parsed()), others) })
     await new Promise((resolve) => setTimeout(resolve, calmMs))
-    const calm = others.p99()
-    const restored = await timed(cluster, 'restore', file)
-    const whileRestoring = others.p99()
-    say(`restored ${count} objects in ${restored.toFixed(1)} s; others' p99 ${whileRestoring} ms, ${calm} ms before`)
-    await new Promise((resolve) => setTimeout(resolve, calmMs))
-    others.p99()
-    const saved: number[] = []
-    const whileSaving: number[] = []
-    for (let round = 0; round < rounds; round++) {
-      saved.push(await timed(cluster, 'backup', file))
-      whileSaving.push(others.p99())
-      say(`saved in ${saved.at(-1)?.toFixed(1)} s, ${(statSync(file).size / 1_000_000).toFixed(1)} MB; others' p99 ${whileSaving.at(-1)} ms`)
-    }
-    return [
-      { name: `${count} objects saved`, value: rounded(median(saved)), unit: 's', atMost: bounds.saveSeconds },
-      { name: 'p99 of others meanwhile', value: rounded(median(whileSaving)), unit: 'ms', atMost: bounds.othersP99Ms },
-      { name: `${count} objects restored`, value: rounded(restored), unit: 's', atMost: bounds.restoreSeconds },
-      { name: 'p99 of others meanwhile', value: whileRestoring, unit: 'ms', atMost: bounds.othersP99Ms },
-      { name: 'p99 of others before', value: calm, unit: 'ms', atLeast: 0 },
-    ]
+    const saves = await inTurns(rounds, { ours: () => run('backup'), baseline: () => baselineOf(() => rawSaveSeconds(parsed()), others) })
+    return [...figuresOf(count, 'saved', saves), ...figuresOf(count, 'restored', restores)]
   } finally {
     await others.end()
   }

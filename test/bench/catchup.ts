@@ -1,6 +1,6 @@
 // Catching up: a new peer joins a cluster of 100,000 objects that is written to as fast as it goes; how long until it is ready.
 // Another joins while clients write at a steady pace; what they notice of it. Then a start from a log of 1 GiB, all of which is newer than the state on disk,
-// and how large the log of a voter grows while a day's writes pass through it.
+// and how large the log of a voter grows while a day's writes pass through it. Times are judged by the raw cost of the same bytes.
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { noMetrics } from '../../node/base/metrics.ts'
@@ -11,10 +11,12 @@ import { encodeTransaction } from '../../protocol/message/codec.ts'
 import type { Entry } from '../../protocol/message/entry.ts'
 import { type BarePeer, BarePeers } from './bare-peers.ts'
 import { describeLoad } from './cluster.ts'
-import { answer, benchOptions, type Figure, rounded } from './figures.ts'
-import { type LoadOptions, type LoadResult, type Round, roundOf } from './load.ts'
+import { answer, benchOptions, count, type Figure, ratio, shown } from './figures.ts'
+import { type LoadOptions, type LoadResult, type Round, roundOf, valueBytes } from './load.ts'
+import { rawLoadSeconds, rawReadSeconds, rawSaveSeconds } from './parts/raw-costs.ts'
+import { compared, inTurns } from './turns.ts'
 
-const bounds = { readySeconds: 30, p99Ratio: 2, startSeconds: 10, logMiB: 160 } as const
+const bounds = { readyRatio: 25, p99Ratio: 2, startRatio: 25, logMiB: 160 } as const
 const sizes = {
   full: { objects: 100_000, loadMs: 10_000, logBytes: 2 ** 30, dayWrites: 864_000 },
   quick: { objects: 10_000, loadMs: 3_000, logBytes: 2 ** 27, dayWrites: 20_000 },
@@ -59,20 +61,29 @@ async function joinUnder(cluster: BarePeers, objects: number, load: LoadOptions,
   return { seconds: (endMs - startMs) / 1000, meanwhile: roundOf(results) }
 }
 
+/** What it takes at least to bring so many objects to another peer: one saves them, the other loads them. */
+function rawTransferSeconds(length: number): number {
+  const objects = Array.from({ length }, (_, at) => ({ key: `object-${at}`, text: 'x'.repeat(valueBytes) }))
+  return rawSaveSeconds(objects) + rawLoadSeconds(objects)
+}
+
 export async function newcomer(cluster: BarePeers, size: Size): Promise<readonly Figure[]> {
   const leader = await cluster.leader()
   await leader.ask({ kind: 'fill', from: 0, to: size.objects, perTransaction, atOnce })
-  const busy = await joinUnder(cluster, size.objects, { clients, durationMs: 1_000, firstClient: 0 }, false)
+  const joins = await inTurns(1, {
+    ours: async () => (await joinUnder(cluster, size.objects, { clients, durationMs: 1_000, firstClient: 0 }, false)).seconds,
+    baseline: () => rawTransferSeconds(size.objects),
+  })
   // Four machines share the processors of one here. What the newcomer computes for itself would be elsewhere in life, so it
   // takes what the others leave, and the pace leaves some.
   const steady = { clients, firstClient: 0, everyMs: (clients * 1_000) / steadyPerSecond }
   const before = roundOf([await leader.load('write', { ...steady, durationMs: size.loadMs })])
   const { meanwhile } = await joinUnder(cluster, size.objects, { ...steady, durationMs: 1_000 }, true)
   return [
-    { name: `a new peer ready, ${size.objects} objects`, value: rounded(busy.seconds), unit: 's', atMost: bounds.readySeconds },
-    { name: `p99 of ${steadyPerSecond} writes a second before`, value: before.p99Ms, unit: 'ms', atLeast: 0 },
-    { name: 'p99 while another joins', value: meanwhile.p99Ms, unit: 'ms', atLeast: 0 },
-    { name: 'p99 meanwhile to before', value: rounded(meanwhile.p99Ms / before.p99Ms), unit: '', atMost: bounds.p99Ratio },
+    ...compared({ name: `a new peer ready, ${size.objects} objects`, unit: 's', baseline: 'the raw cost', limit: { atMost: bounds.readyRatio } }, joins),
+    shown(`p99 of ${steadyPerSecond} writes a second before`, before.p99Ms, 'ms'),
+    shown('p99 while another joins', meanwhile.p99Ms, 'ms'),
+    ratio('p99 meanwhile to before', meanwhile.p99Ms / before.p99Ms, { atMost: bounds.p99Ratio }),
   ]
 }
 
@@ -90,7 +101,7 @@ export async function daysWrites(cluster: BarePeers, size: Size): Promise<readon
   } finally {
     clearInterval(look)
   }
-  return [{ name: `the log under ${size.dayWrites} writes of 1 KiB, largest`, value: rounded(largestMiB), unit: 'MiB', atMost: bounds.logMiB }]
+  return [count(`the log under ${size.dayWrites} writes of 1 KiB, largest`, largestMiB, 'MiB', { atMost: bounds.logMiB })]
 }
 
 /** Entries of one object each, as a peer of its own would have logged them. */
@@ -103,6 +114,18 @@ function* entriesOf(peer: string, first: number, term: number, bytes: number): I
   }
 }
 
+/** Starts a stopped peer; seconds until it has applied its log up to `end`. */
+async function restartSeconds(cluster: BarePeers, peer: BarePeer, addresses: readonly string[], end: number): Promise<number> {
+  const startMs = performance.now()
+  const back = await cluster.again(peer, addresses)
+  // Before it has applied its log it answers no read.
+  await cluster.until('the log is applied', async () => (await back.report()).appliedIndex >= end, 120_000)
+  await back.ask({ kind: 'barrier' })
+  const seconds = (performance.now() - startMs) / 1000
+  if ((await back.report()).appliedIndex < end) throw new Error('entries of the log were not applied')
+  return seconds
+}
+
 /** Founds a cluster of one, makes its log long while it is stopped, and starts it again. */
 async function longLog(size: Size): Promise<readonly Figure[]> {
   const alone = await BarePeers.start(1)
@@ -112,7 +135,8 @@ async function longLog(size: Size): Promise<readonly Figure[]> {
     const { peerId, addresses } = await peer.report()
     await peer.ask({ kind: 'stop' })
     await alone.kill(peer)
-    const log = await openLog({ clock: systemClock(), metrics: noMetrics }, { directory: new DataDirectory(peer.start.directory).log, expected: true })
+    const directory = new DataDirectory(peer.start.directory).log
+    const log = await openLog({ clock: systemClock(), metrics: noMetrics }, { directory, expected: true })
     const { entries, mark, hardState } = log.recovered
     const last = entries.at(-1)?.index ?? mark.index
     let batch: Entry[] = []
@@ -126,14 +150,8 @@ async function longLog(size: Size): Promise<readonly Figure[]> {
     }
     await log.append({ hardState: { ...hardState, commit: end }, entries: batch, compactTo: undefined })
     await log.close()
-    const startMs = performance.now()
-    const back = await alone.again(peer, addresses)
-    // Before it has applied its log it answers no read.
-    await alone.until('the log is applied', async () => (await back.report()).appliedIndex >= end, 120_000)
-    await back.ask({ kind: 'barrier' })
-    const seconds = (performance.now() - startMs) / 1000
-    if ((await back.report()).appliedIndex < end) throw new Error('entries of the log were not applied')
-    return [{ name: `start from a log of ${size.logBytes / mebibyte} MiB`, value: rounded(seconds), unit: 's', atMost: bounds.startSeconds }]
+    const starts = await inTurns(1, { ours: () => restartSeconds(alone, peer, addresses, end), baseline: () => rawReadSeconds(directory) })
+    return compared({ name: `start from a log of ${size.logBytes / mebibyte} MiB`, unit: 's', baseline: 'the raw cost', limit: { atMost: bounds.startRatio } }, starts)
   } finally {
     await alone.end()
   }

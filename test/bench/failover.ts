@@ -3,7 +3,7 @@
 // by `kill -9`. Silent: it is stopped (SIGSTOP), so that its connections stay open and say nothing.
 import { BarePeers, type BarePeer } from './bare-peers.ts'
 import { describeLoad } from './cluster.ts'
-import { answer, benchOptions, type Figure, median, rounded } from './figures.ts'
+import { answer, benchOptions, type Figure, median, rounded, timer } from './figures.ts'
 
 const bounds = { killedMedianSeconds: 0.7, killedMaximumSeconds: 2, silentMaximumSeconds: 3.5 } as const
 const kills = { full: 30, quick: 3 } as const
@@ -74,10 +74,10 @@ async function measure(quick: boolean, say: (line: string) => void): Promise<rea
     await cluster.end()
   }
   return [
-    { name: 'leader killed: gap in acknowledged writes, median', value: rounded(median(killed)), unit: 's', atMost: bounds.killedMedianSeconds },
-    { name: 'leader killed: gap in acknowledged writes, maximum', value: rounded(Math.max(...killed)), unit: 's', atMost: bounds.killedMaximumSeconds },
-    { name: 'leader silent: gap in acknowledged writes, median', value: rounded(median(silent)), unit: 's', atMost: bounds.silentMaximumSeconds },
-    { name: 'leader silent: gap in acknowledged writes, maximum', value: rounded(Math.max(...silent)), unit: 's', atMost: bounds.silentMaximumSeconds },
+    timer('leader killed: gap in acknowledged writes, median', median(killed), 's', bounds.killedMedianSeconds),
+    timer('leader killed: gap in acknowledged writes, maximum', Math.max(...killed), 's', bounds.killedMaximumSeconds),
+    timer('leader silent: gap in acknowledged writes, median', median(silent), 's', bounds.silentMaximumSeconds),
+    timer('leader silent: gap in acknowledged writes, maximum', Math.max(...silent), 's', bounds.silentMaximumSeconds),
   ]
 }
 

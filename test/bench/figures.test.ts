@@ -1,26 +1,27 @@
 // The form of benchmarks: bounds, what was not measured, and the two ways to print.
 import { deepEqual, equal, throws } from 'node:assert/strict'
-import { answer, benchOptions, describeFigures, type Figure, median, missed, spread } from './figures.ts'
+import { answer, benchOptions, count, describeFigures, type Figure, median, missed, ratio, shown, timer, timerSpread } from './figures.ts'
 import { bytesField } from './etcd-client.ts'
 import { longestGapSeconds } from './failover.ts'
 import { quantile, roundOf, runLoad } from './load.ts'
 import { residentMiB, sentBytes } from './idle.ts'
 import { timeUsed } from './parts/processor-time.ts'
 
-const figures: readonly Figure[] = [{ name: 'wait', value: 2, unit: 's', atMost: 2 }, { name: 'rate', value: 9, unit: 'n/s', atLeast: 10 }]
+const figures: readonly Figure[] = [timer('wait', 2, 's', 2), ratio('rate', 9, { atLeast: 10 }), count('lost', 0, '', { atMost: 0 }), shown('time', 1.23456, 'ms')]
 
 describe('bench / figures', () => {
   it('keeps a bound that is just reached; what was not measured misses', () => {
-    deepEqual(figures.map(missed), [false, true])
-    equal(missed({ name: 'x', value: Number.NaN, unit: 's', atMost: 2 }), true)
-    equal(missed({ name: 'x', value: Number.NaN, unit: 's', atLeast: 2 }), true)
+    deepEqual(figures.map(missed), [false, true, false, false])
+    equal(missed(timer('x', Number.NaN, 's', 2)), true)
+    equal(missed(ratio('x', Number.NaN, { atLeast: 2 })), true)
+    equal(missed(shown('x', Number.NaN, 's')), true)
   })
 
   it('takes median and maximum of samples', () => {
     equal(median([3, 1, 2]), 2)
     equal(median([4, 1, 2, 3]), 2.5)
-    deepEqual(spread('x', [1, 5, 3.00049], 's', 4).map((figure) => [figure.name, figure.value, missed(figure)]), [['x, median', 3, false], ['x, maximum', 5, true]])
-    equal(spread('x', [], 's', 4).every(missed), true)
+    deepEqual(timerSpread('x', [1, 5, 3.00049], 's', 4).map((figure) => [figure.name, figure.value, missed(figure)]), [['x, median', 3, false], ['x, maximum', 5, true]])
+    equal(timerSpread('x', [], 's', 4).every(missed), true)
   })
 
   it('prints one JSON object or a line a figure, and answers 1 when a bound is missed', () => {
@@ -28,7 +29,21 @@ describe('bench / figures', () => {
     equal(answer(figures, { json: true, quick: false, home: undefined }, (line) => lines.push(line)), 1)
     deepEqual(lines.map((line): unknown => JSON.parse(line)), [{ figures }])
     equal(answer(figures.slice(0, 1), { json: false, quick: false, home: undefined }, () => undefined), 0)
-    deepEqual(describeFigures(figures), ['wait          2 s     at most 2', 'rate          9 n/s   at least 10     MISSED'])
+    deepEqual(describeFigures(figures), [
+      'wait           2 s     timer  at most 2',
+      'rate           9 x     ratio  at least 10     MISSED',
+      'lost           0       count  at most 0',
+      'time       1.235 ms',
+    ])
+  })
+
+  it('gives programs the kind and a limit of every figure', () => {
+    deepEqual(figures, [
+      { name: 'wait', value: 2, unit: 's', kind: 'timer', atMost: 2 },
+      { name: 'rate', value: 9, unit: 'x', kind: 'ratio', atLeast: 10 },
+      { name: 'lost', value: 0, unit: '', kind: 'count', atMost: 0 },
+      { name: 'time', value: 1.235, unit: 'ms', kind: 'none', atLeast: 0 },
+    ])
   })
 
   it('reads its arguments and refuses others', () => {

@@ -1,11 +1,40 @@
-// The form that every benchmark answers in: named figures, each with the bound that it must keep. For people a table, for
-// programs one JSON object; the exit status says whether a bound was missed. It measures nothing.
+// The form that every benchmark answers in: named figures, each with the bound that it must keep, if any, and that bound's kind. For
+// people a table, for programs one JSON object; the exit status says whether a bound was missed. It measures nothing.
 import { parseArgs } from 'node:util'
 
 /** The most, or the least, that a figure may be, in its own unit. */
-export type Bound = { readonly atMost: number } | { readonly atLeast: number }
+export type Limit = { readonly atMost: number } | { readonly atLeast: number }
+
+/**
+ * Why a bound holds on any machine. `ratio`: to a rival or to the raw cost, measured in turns in the same run. `count`: bytes, messages,
+ * elections, failed requests, resident memory. `timer`: a time that timers decide, not the processor.
+ */
+export type Kind = 'ratio' | 'count' | 'timer'
+
+/** A limit with its kind. Rates and times that depend on the machine have the kind `none`, and only have to be measured. */
+export type Bound = ({ readonly kind: Kind } & Limit) | { readonly kind: 'none'; readonly atLeast: 0; readonly atMost?: never }
 
 export type Figure = { readonly name: string; readonly value: number; readonly unit: string } & Bound
+
+/** A figure without a bound. */
+export function shown(name: string, value: number, unit: string): Figure {
+  return { name, value: rounded(value), unit, kind: 'none', atLeast: 0 }
+}
+
+/** Shoal's figure divided by that of a baseline from the same run. */
+export function ratio(name: string, value: number, limit: Limit): Figure {
+  return { name, value: rounded(value), unit: 'x', kind: 'ratio', ...limit }
+}
+
+/** An amount that does not depend on the machine's speed. */
+export function count(name: string, value: number, unit: string, limit: Limit): Figure {
+  return { name, value: rounded(value), unit, kind: 'count', ...limit }
+}
+
+/** A time that timers decide, or that passes in a simulation. */
+export function timer(name: string, value: number, unit: string, atMost: number): Figure {
+  return { name, value: rounded(value), unit, kind: 'timer', atMost }
+}
 
 /** How a benchmark was called. */
 export interface BenchOptions {
@@ -25,7 +54,7 @@ export function benchOptions(words: readonly string[]): BenchOptions {
 
 /** Whether the figure is outside its bound. What could not be measured is NaN, and missed. */
 export function missed(figure: Figure): boolean {
-  return !('atMost' in figure ? figure.value <= figure.atMost : figure.value >= figure.atLeast)
+  return !('atLeast' in figure ? figure.value >= figure.atLeast : figure.value <= figure.atMost)
 }
 
 export function median(samples: readonly number[]): number {
@@ -35,24 +64,28 @@ export function median(samples: readonly number[]): number {
   return (lower + upper) / 2
 }
 
-/** Median and maximum of the samples, both under one bound. */
-export function spread(name: string, samples: readonly number[], unit: string, atMost: number): readonly Figure[] {
+/** Median and maximum of times that timers decide, both under one bound. */
+export function timerSpread(name: string, samples: readonly number[], unit: string, atMost: number): readonly Figure[] {
   const maximum = samples.length === 0 ? Number.NaN : Math.max(...samples)
-  return [
-    { name: `${name}, median`, value: rounded(median(samples)), unit, atMost },
-    { name: `${name}, maximum`, value: rounded(maximum), unit, atMost },
-  ]
+  return [timer(`${name}, median`, median(samples), unit, atMost), timer(`${name}, maximum`, maximum, unit, atMost)]
 }
 
 /** Three digits after the point are more than any measurement here knows. */
 export const rounded = (value: number): number => Math.round(value * 1000) / 1000
 
+function describeBound(bound: Bound): string {
+  if (bound.kind === 'none') return ''
+  const limit = 'atMost' in bound ? `at most ${bound.atMost}` : `at least ${bound.atLeast}`
+  return `${bound.kind}  ${limit}`
+}
+
 /** The figures as people read them, a line each. */
 export function describeFigures(figures: readonly Figure[]): readonly string[] {
   const width = Math.max(0, ...figures.map((figure) => figure.name.length))
   return figures.map((figure) => {
-    const bound = 'atMost' in figure ? `at most ${figure.atMost}` : `at least ${figure.atLeast}`
-    return `${figure.name.padEnd(width)}  ${String(figure.value).padStart(9)} ${figure.unit.padEnd(4)}  ${bound.padEnd(14)}${missed(figure) ? '  MISSED' : ''}`.trimEnd()
+    const value = `${String(figure.value).padStart(10)} ${figure.unit.padEnd(4)}`
+    const verdict = missed(figure) ? 'MISSED' : ''
+    return [figure.name.padEnd(width), value, describeBound(figure).padEnd(21), verdict].join('  ').trimEnd()
   })
 }
 

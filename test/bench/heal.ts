@@ -12,7 +12,7 @@ import type { Pod } from '../../node/objects/generated/core-v1.ts'
 import { systemClock } from '../../node/platform/clock.ts'
 import { BenchCluster, describeLoad, isServing, secondsUntil, webPods } from './cluster.ts'
 import { describeKnocks, type Knocks, Knocking, webDoors } from './doors.ts'
-import { answer, benchOptions, type Figure, spread } from './figures.ts'
+import { answer, benchOptions, count, type Figure, timerSpread } from './figures.ts'
 import { leadsTo, RulesInForce } from './rules-in-force.ts'
 import { uniqueMoves } from './unique-moves.ts'
 
@@ -227,19 +227,19 @@ async function measure(patient: Patient, rounds: number, say: Say): Promise<read
   await patient.untilHealthy()
   const of = (samples: readonly Healing[], row: Exclude<keyof Healing, 'knocks'>): readonly number[] => samples.map((sample) => sample[row])
   const failing = (what: string, samples: readonly { readonly knocks: ReadonlyMap<string, Knocks> }[], atMost: number): readonly Figure[] => doorKinds.flatMap((kind) =>
-    spread(`${what}: requests fail through ${kind}`, samples.map(({ knocks }) => knocks.get(kind)?.lastFailureSeconds ?? Number.NaN), 's', kind === 'the shared address' ? sharedAddressSeconds : atMost))
+    timerSpread(`${what}: requests fail through ${kind}`, samples.map(({ knocks }) => knocks.get(kind)?.lastFailureSeconds ?? Number.NaN), 's', kind === 'the shared address' ? sharedAddressSeconds : atMost))
   return [
-    ...spread('daemon crashed: out of every proxy', crashed.map((one) => one.suspected), 's', bounds.suspectedKilled),
-    { name: 'daemon crashed: rounds in which its Pods did not run on', value: crashed.filter((one) => one.disturbed).length, unit: 'n', atMost: 0 },
-    ...spread('machine killed: out of every proxy', of(killed, 'suspected'), 's', bounds.suspectedKilled),
-    ...spread('machine killed: Pods evicted', of(killed, 'dead'), 's', bounds.deadKilled),
-    ...spread('machine killed: replacements Ready', of(killed, 'replaced'), 's', bounds.replacedKilled),
-    ...spread('link down: out of every proxy', of(silent, 'suspected'), 's', bounds.suspectedSilent),
-    ...spread('link down: Pods evicted', of(silent, 'dead'), 's', bounds.deadSilent),
-    ...spread('link down: replacements Ready', of(silent, 'replaced'), 's', bounds.replacedSilent),
-    { name: 'peers declared dead that lived', value: wronged, unit: 'n', atMost: 0 },
-    ...spread('leader killed: writes again', of(killed, 'writes'), 's', bounds.writesKilled),
-    ...spread('leader silent: writes again', of(silent, 'writes'), 's', bounds.writesSilent),
+    ...timerSpread('daemon crashed: out of every proxy', crashed.map((one) => one.suspected), 's', bounds.suspectedKilled),
+    count('daemon crashed: rounds in which its Pods did not run on', crashed.filter((one) => one.disturbed).length, 'n', { atMost: 0 }),
+    ...timerSpread('machine killed: out of every proxy', of(killed, 'suspected'), 's', bounds.suspectedKilled),
+    ...timerSpread('machine killed: Pods evicted', of(killed, 'dead'), 's', bounds.deadKilled),
+    ...timerSpread('machine killed: replacements Ready', of(killed, 'replaced'), 's', bounds.replacedKilled),
+    ...timerSpread('link down: out of every proxy', of(silent, 'suspected'), 's', bounds.suspectedSilent),
+    ...timerSpread('link down: Pods evicted', of(silent, 'dead'), 's', bounds.deadSilent),
+    ...timerSpread('link down: replacements Ready', of(silent, 'replaced'), 's', bounds.replacedSilent),
+    count('peers declared dead that lived', wronged, 'n', { atMost: 0 }),
+    ...timerSpread('leader killed: writes again', of(killed, 'writes'), 's', bounds.writesKilled),
+    ...timerSpread('leader silent: writes again', of(silent, 'writes'), 's', bounds.writesSilent),
     ...failing('daemon crashed', crashed, bounds.suspectedKilled),
     ...failing('machine killed', killed, bounds.suspectedKilled),
     ...failing('link down', silent, bounds.suspectedSilent),

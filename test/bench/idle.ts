@@ -3,12 +3,14 @@
 import { readFileSync } from 'node:fs'
 import { run } from '../support/cluster.ts'
 import { BenchCluster, describeLoad } from './cluster.ts'
-import { answer, benchOptions, type Figure, rounded } from './figures.ts'
+import { answer, benchOptions, count, type Figure, ratio, shown } from './figures.ts'
 import { timeUsed } from './parts/processor-time.ts'
+import { besideReference } from './parts/reference.ts'
 
-const bounds = { residentMiB: 160, cpuPercent: 1, sentKilobytesPerSecond: 1.5 } as const
+/** `cpuRatio`: the processor time of one second, to that of the reference computation. */
+const bounds = { residentMiB: 160, cpuRatio: 1.5, sentKilobytesPerSecond: 1.5 } as const
 /** Of a cluster of `--home` with more peers, which probe each other. The time holds for their mean: the leader has more to do for each of them. */
-const many = { fromPeers: 4, cpuPercent: 1.5, residentMiB: 180 } as const
+const many = { fromPeers: 4, cpuRatio: bounds.cpuRatio * 1.5, residentMiB: 180 } as const
 
 /** What a fresh cluster does once, such as making its first objects and giving back what starting has used, is over by then. */
 const settleMs = { full: 45_000, quick: 3_000 } as const
@@ -57,33 +59,51 @@ async function measure(cluster: BenchCluster, quick: boolean): Promise<readonly 
   })
   for (const peer of peers) await countTraffic(cluster, peer.machinePid, peers.filter((other) => other !== peer).map((other) => other.address))
   await wait(quick ? settleMs.quick : settleMs.full)
-  const before = await Promise.all(peers.map((peer) => read(cluster, peer.pid, peer.machinePid)))
-  const startMs = performance.now()
-  await wait(quick ? spanMs.quick : spanMs.full)
-  const after = await Promise.all(peers.map((peer) => read(cluster, peer.pid, peer.machinePid)))
-  const seconds = (performance.now() - startMs) / 1000
+  const readAll = (): Promise<readonly Reading[]> => Promise.all(peers.map((peer) => read(cluster, peer.pid, peer.machinePid)))
+  const { result: { before, after, seconds }, referenceMs } = await besideReference(async () => {
+    const first = await readAll()
+    const startMs = performance.now()
+    await wait(quick ? spanMs.quick : spanMs.full)
+    const last = await readAll()
+    return { before: first, after: last, seconds: (performance.now() - startMs) / 1000 }
+  })
   for (const peer of peers) await cluster.inNetworkAt(peer.machinePid, 'nft', 'delete', 'table', 'ip', table)
-  const figures = peers.flatMap((peer, i): readonly Figure[] => {
+  const costs = peers.flatMap(({ name }, i): readonly IdleCost[] => {
     const [first, last] = [before[i], after[i]]
     if (first === undefined || last === undefined) return []
     const rates = [...last.sent].map(([address, bytes]) => (bytes - (first.sent.get(address) ?? 0)) / seconds / 1000)
-    return [
-      { name: `${peer.name}: resident memory`, value: rounded(last.residentMiB), unit: 'MiB', atMost: peers.length >= many.fromPeers ? many.residentMiB : bounds.residentMiB },
-      { name: `${peer.name}: processor time`, value: rounded(((last.cpuTicks - first.cpuTicks) / ticksPerSecond / seconds) * 100), unit: '%', atMost: bounds.cpuPercent },
-      { name: `${peer.name}: sent to one other peer`, value: rounded(Math.max(...rates)), unit: 'kB/s', atMost: bounds.sentKilobytesPerSecond },
-    ]
+    const cpuPercent = ((last.cpuTicks - first.cpuTicks) / ticksPerSecond / seconds) * 100
+    return [{ name, residentMiB: last.residentMiB, cpuPercent, sentKilobytesPerSecond: Math.max(...rates) }]
   })
-  return peers.length < many.fromPeers ? figures : figuresOfMany(figures)
+  return idleFigures(costs, referenceMs)
 }
 
-/** The mean processor time in place of each peer's. The highest is shown, and has no bound. */
-function figuresOfMany(figures: readonly Figure[]): readonly Figure[] {
-  const percents = figures.filter(({ unit }) => unit === '%').map(({ value }) => value)
-  return [
-    ...figures.filter(({ unit }) => unit !== '%'),
-    { name: 'processor time, mean', value: rounded(percents.reduce((sum, one) => sum + one, 0) / percents.length), unit: '%', atMost: many.cpuPercent },
-    { name: 'processor time, highest', value: Math.max(...percents), unit: '%', atLeast: 0 },
-  ]
+/** What one peer took. */
+export interface IdleCost {
+  readonly name: string
+  readonly residentMiB: number
+  readonly cpuPercent: number
+  /** To the peer that got most. */
+  readonly sentKilobytesPerSecond: number
+}
+
+/** Of many peers the mean processor time has the bound, in place of each peer's; the highest is shown. */
+export function idleFigures(costs: readonly IdleCost[], referenceMs: number): readonly Figure[] {
+  const isMany = costs.length >= many.fromPeers
+  const limits = isMany ? many : bounds
+  const timeFigures = (name: string, percent: number): readonly Figure[] => {
+    const msPerSecond = percent * 10
+    return [shown(name, percent, '%'), ratio(`${name}: a second's, ratio to the reference`, msPerSecond / referenceMs, { atMost: limits.cpuRatio })]
+  }
+  const ofEach = costs.flatMap((cost) => [
+    count(`${cost.name}: resident memory`, cost.residentMiB, 'MiB', { atMost: limits.residentMiB }),
+    ...(isMany ? [] : timeFigures(`${cost.name}: processor time`, cost.cpuPercent)),
+    count(`${cost.name}: sent to one other peer`, cost.sentKilobytesPerSecond, 'kB/s', { atMost: bounds.sentKilobytesPerSecond }),
+  ])
+  if (!isMany) return ofEach
+  const percents = costs.map(({ cpuPercent }) => cpuPercent)
+  const mean = percents.reduce((sum, one) => sum + one, 0) / percents.length
+  return [...ofEach, ...timeFigures('processor time, mean', mean), shown('processor time, highest', Math.max(...percents), '%')]
 }
 
 async function main(): Promise<number> {

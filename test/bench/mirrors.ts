@@ -15,10 +15,11 @@ import type { Entry } from '../../protocol/message/entry.ts'
 import type { Transaction } from '../../protocol/message/transaction.ts'
 import { StateMachine } from '../../protocol/state/machine.ts'
 import { describeLoad } from './cluster.ts'
-import { answer, benchOptions, type Figure, rounded } from './figures.ts'
+import { answer, benchOptions, count, type Figure, timer } from './figures.ts'
 import { keyOf, quantile, valueBytes } from './load.ts'
+import { besideReference, referenced } from './parts/reference.ts'
 
-const bounds = { everywhereP99Ms: 100 } as const
+const bounds = { everywhereP99Ms: 100, thousandEntriesRatio: 16 } as const
 const peers = 20
 const voters = 5
 const perSecond = 700
@@ -93,7 +94,7 @@ function write(turn: number): Transaction {
   return { conditions: [], writes: [{ kind: 'put', key: keyOf(turn, 0), value: new Uint8Array(valueBytes), terminating: false }] }
 }
 
-function measure(virtualSeconds: number, key: PeerKey): readonly Figure[] {
+async function measure(virtualSeconds: number, key: PeerKey): Promise<readonly Figure[]> {
   const world = new World(1, false)
   const spread = new Spread()
   const cost: Meter = { cpuMs: 0, entries: 0 }
@@ -121,19 +122,20 @@ function measure(virtualSeconds: number, key: PeerKey): readonly Figure[] {
     world.after(everyUs, () => go(turn + 1))
   }
   go(0)
-  world.run(untilUs + 2_000_000)
+  const { referenceMs } = await besideReference(() => world.run(untilUs + 2_000_000))
+  const thousandEntriesMs = (cost.cpuMs / cost.entries) * 1000
   return [
-    { name: `entries agreed at ${perSecond}/s`, value: acknowledged, unit: '', atLeast: Math.floor(virtualSeconds * perSecond * 0.99) },
-    { name: 'entries that some peer lacks 2 s later', value: spread.missing, unit: '', atMost: 0 },
-    { name: 'agreed until applied everywhere, median', value: rounded(quantile(spread.everywhereMs, 0.5)), unit: 'ms', atMost: bounds.everywhereP99Ms },
-    { name: 'agreed until applied everywhere, p99', value: rounded(quantile(spread.everywhereMs, 0.99)), unit: 'ms', atMost: bounds.everywhereP99Ms },
-    { name: 'processor time of a mirror for an entry', value: rounded(cost.cpuMs / cost.entries), unit: 'ms', atMost: 1 },
+    count(`entries agreed at ${perSecond}/s`, acknowledged, '', { atLeast: Math.floor(virtualSeconds * perSecond * 0.99) }),
+    count('entries that some peer lacks 2 s later', spread.missing, '', { atMost: 0 }),
+    timer('agreed until applied everywhere, median', quantile(spread.everywhereMs, 0.5), 'ms', bounds.everywhereP99Ms),
+    timer('agreed until applied everywhere, p99', quantile(spread.everywhereMs, 0.99), 'ms', bounds.everywhereP99Ms),
+    ...referenced('processor time of a mirror for 1,000 entries', { result: thousandEntriesMs, referenceMs }, bounds.thousandEntriesRatio),
   ]
 }
 
 async function main(): Promise<number> {
   const options = benchOptions(process.argv.slice(2))
-  const figures = measure(options.quick ? seconds.quick : seconds.full, await createPeerKey())
+  const figures = await measure(options.quick ? seconds.quick : seconds.full, await createPeerKey())
   ;(options.json ? process.stderr : process.stdout).write(`${describeLoad()}\n`)
   return answer(figures, options, (line) => process.stdout.write(`${line}\n`))
 }

@@ -1,16 +1,18 @@
 // How long a burst of Pods takes: from the creation of a Deployment until all its Pods are Ready, with the image present. Most of that is
-// processor time of programs that are not Shoal's, so it also tells who used how much, and what the same Pods cost without Kubernetes.
+// processor time of programs that are not Shoal's, so it also tells who used how much, and its bound is a ratio to what the same
+// Pods cost without Kubernetes.
 import type { Client } from '../../node/client/client.ts'
 import { ifNotFound } from '../../node/client/errors.ts'
 import { deployments, pods } from '../../node/client/resource-types.ts'
 import { run } from '../support/cluster.ts'
 import { BenchCluster, describeLoad, secondsUntil } from './cluster.ts'
-import { answer, benchOptions, type Figure, rounded } from './figures.ts'
+import { answer, benchOptions } from './figures.ts'
 import { makeBarePods } from './parts/bare-pods.ts'
 import { hasContainers, ticksByPart } from './parts/processor-time.ts'
+import { compared, inTurns } from './turns.ts'
 
-const bounds = { readySeconds: 25 } as const
-const counts = { full: 120, quick: 12 } as const
+const bounds = { readyRatio: 6 } as const
+const sizes = { full: { count: 120, rounds: 3 }, quick: { count: 12, rounds: 1 } } as const
 const timeoutSeconds = 120
 const pollMs = 100
 const name = 'bench-pods'
@@ -60,18 +62,21 @@ async function burst(cluster: BenchCluster, count: number, say: Say): Promise<nu
   }
 }
 
+async function bareBurst(cluster: BenchCluster, count: number, say: Say): Promise<number> {
+  const { seconds, busySeconds } = await makeBarePods(cluster, count)
+  say(`runc and the network plugin alone: ${seconds.toFixed(2)} s, ${(busySeconds / count).toFixed(3)} s of processor time a Pod`)
+  return seconds
+}
+
 async function main(): Promise<number> {
   const options = benchOptions(process.argv.slice(2))
   const say: Say = (line) => void (options.json ? process.stderr : process.stdout).write(`${line}\n`)
-  const count = options.quick ? counts.quick : counts.full
+  const { count, rounds } = options.quick ? sizes.quick : sizes.full
   const cluster = await BenchCluster.open(options.home)
   try {
-    // First: the runtime goes on taking down what it has of Pods when their objects are gone.
-    const bare = await makeBarePods(cluster, count)
-    say(`runc and the network plugin alone: ${bare.seconds.toFixed(2)} s, ${(bare.busySeconds / count).toFixed(3)} s of processor time a Pod`)
-    const ready = await burst(cluster, count, say)
+    const turns = await inTurns(rounds, { ours: () => burst(cluster, count, say), baseline: () => bareBurst(cluster, count, say) })
     say(describeLoad())
-    const figures: readonly Figure[] = [{ name: `${count} Pods of a Deployment Ready`, value: rounded(ready), unit: 's', atMost: bounds.readySeconds }]
+    const figures = compared({ name: `${count} Pods of a Deployment Ready`, unit: 's', baseline: 'runc and CNI', limit: { atMost: bounds.readyRatio } }, turns)
     return answer(figures, options, (line) => process.stdout.write(`${line}\n`))
   } finally {
     await cluster.close()

@@ -1,6 +1,7 @@
 // What becomes of a cluster that is short of processor time: other programs keep the machine busy while Pods are created and
 // deleted and the leader's daemon is killed. It may become slow and nothing else: nobody ends himself, leadership stays,
-// writes and reads go on, and soon after the others are gone all is as it was.
+// writes and reads go on, and soon after the others are gone all is as it was. Times are judged by how long the
+// start of a Node that does nothing takes under the same pressure.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Client } from '../../node/client/client.ts'
@@ -9,12 +10,14 @@ import { configMaps, deployments, namespaces, pods } from '../../node/client/res
 import { isPodReady } from '../../node/objects/pods/lifecycle.ts'
 import { measureFirst, startBusy } from './busy.ts'
 import { BenchCluster, describeLoad, secondsUntil } from './cluster.ts'
-import { answer, benchOptions, type Figure, rounded } from './figures.ts'
+import { answer, benchOptions, count, type Figure, median, ratio, rounded, shown } from './figures.ts'
 import { type LoadResult, quantile, runLoad } from './load.ts'
+import { startBareNode } from './parts/raw-costs.ts'
 
-/** `answerSeconds`: p99 of writes and of reads, by the number of busy programs. */
-const bounds = { ownEnds: 0, leaderChanges: 2, unanswered: 0, wholeSeconds: 30 } as const
-const levels = { full: [{ busy: 16, answerSeconds: 5 }, { busy: 32, answerSeconds: 5 }, { busy: 64, answerSeconds: 10 }], quick: [{ busy: 32, answerSeconds: 5 }] } as const
+const bounds = { ownEnds: 0, leaderChanges: 2, unanswered: 0 } as const
+const middle: Pressed = { busy: 32, answerRatio: 3.5, wholeRatio: 20 }
+/** The bare Node slows down with every busy program, but the daemons have priority over them: so the bounds fall. */
+const levels = { full: [{ busy: 16, answerRatio: 7, wholeRatio: 40 }, middle, { busy: 64, answerRatio: 3.5, wholeRatio: 10 }], quick: [middle] } as const
 const sizes = { full: { spanMs: 300_000, replicas: 150 }, quick: { spanMs: 60_000, replicas: 45 } } as const
 
 /** Parts of the span after which the leader's daemon is killed and the Pods are deleted. */
@@ -27,16 +30,20 @@ const askEveryMs = 1_000
 const attemptMs = 15_000
 const patienceMs = 60_000
 const wholeTimeoutSeconds = 120
+const bareStartEveryMs = 5_000
 const wholeEveryMs = 500
 const place = 'bench-pressure'
 
 type Say = (line: string) => void
 const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, Math.max(0, ms)))
 
-/** How one level of pressure went. */
+/** One level of pressure and its bounds, as ratios to the start of a bare Node. */
 export interface Pressed {
   readonly busy: number
-  readonly answerSeconds: number
+  /** Of the p99 of writes and of reads. */
+  readonly answerRatio: number
+  /** Of the time until all is as before. */
+  readonly wholeRatio: number
 }
 
 export interface PressOptions {
@@ -116,7 +123,7 @@ async function killLeader(cluster: BenchCluster, say: Say): Promise<number> {
 }
 
 /** One level: busy programs for the whole span, and everything else under them. */
-export async function press(cluster: BenchCluster, { busy, answerSeconds }: Pressed, { spanMs, replicas }: PressOptions, say: Say): Promise<readonly Figure[]> {
+export async function press(cluster: BenchCluster, { busy, answerRatio, wholeRatio }: Pressed, { spanMs, replicas }: PressOptions, say: Say): Promise<readonly Figure[]> {
   const clients = await Promise.all(cluster.names.map((name) => cluster.client(name)))
   const [client] = clients
   if (client === undefined) throw new Error('there is no peer')
@@ -127,12 +134,16 @@ export async function press(cluster: BenchCluster, { busy, answerSeconds }: Pres
   const programs = startBusy(busy, spanMs + patienceMs)
   let results: readonly LoadResult[]
   let excused = 0
+  const bareSeconds: number[] = []
   try {
     // Whoever has to wait for so long that the load is over goes away.
     const endMs = startMs + spanMs + attemptMs
     const load = { clients: clientsEach, durationMs: spanMs, firstClient: 0, everyMs: askEveryMs }
     const writes = runLoad(load, (number, turn) => patiently(clients, number, (one, signal) => one.resource(configMaps).patch(`${place}-${number}`, 'default', { data: { turn: String(turn) } }, {}, signal), endMs))
     const reads = runLoad(load, (number) => patiently(clients, number, (one, signal) => one.resource(configMaps).list({ namespace: 'default' }, signal), endMs))
+    const bareStarts = runLoad({ clients: 1, durationMs: spanMs, firstClient: 0, everyMs: bareStartEveryMs }, async () => {
+      bareSeconds.push((await startBareNode()).seconds)
+    })
     await patiently(clients, 0, (one) => makePods(one, replicas))
     await wait(startMs + spanMs * killedAt - performance.now())
     excused = await killLeader(cluster, say)
@@ -143,6 +154,7 @@ export async function press(cluster: BenchCluster, { busy, answerSeconds }: Pres
       await one.resource(namespaces).delete(place, undefined, {}, signal)
     })
     results = await Promise.all([writes, reads])
+    await bareStarts
     say(`${busy} busy programs: ${describeLoad()}`)
   } finally {
     await programs.end()
@@ -150,14 +162,19 @@ export async function press(cluster: BenchCluster, { busy, answerSeconds }: Pres
   const whole = await secondsUntil(performance.now(), wholeTimeoutSeconds, () => isWhole(cluster, clients), wholeEveryMs)
   const last = await leadership(cluster)
   const name = (what: string): string => `${busy} busy programs: ${what}`
-  const p99 = (at: number): number => rounded(quantile(results[at]?.latenciesMs ?? [], 0.99) / 1000)
+  const p99 = (at: number): number => quantile(results[at]?.latenciesMs ?? [], 0.99) / 1000
+  const bare = median(bareSeconds)
+  const time = (what: string, seconds: number, atMost: number): readonly Figure[] =>
+    [shown(name(what), seconds, 's'), ratio(name(`${what}: ratio to a bare Node`), seconds / bare, { atMost })]
+  const unanswered = results.reduce((sum, { failures }) => sum + failures, 0)
   return [
-    { name: name('daemons that ended themselves'), value: endsOf(cluster) - ends - 1, unit: '', atMost: bounds.ownEnds },
-    { name: name('changes of leader without a kill'), value: last.term - first.term - excused, unit: '', atMost: bounds.leaderChanges },
-    { name: name('writes, p99'), value: p99(0), unit: 's', atMost: answerSeconds },
-    { name: name('reads, p99'), value: p99(1), unit: 's', atMost: answerSeconds },
-    { name: name('requests that nobody answered'), value: results.reduce((sum, { failures }) => sum + failures, 0), unit: '', atMost: bounds.unanswered },
-    { name: name('until all was as before'), value: rounded(whole), unit: 's', atMost: bounds.wholeSeconds },
+    count(name('daemons that ended themselves'), endsOf(cluster) - ends - 1, '', { atMost: bounds.ownEnds }),
+    count(name('changes of leader without a kill'), last.term - first.term - excused, '', { atMost: bounds.leaderChanges }),
+    count(name('requests that nobody answered'), unanswered, '', { atMost: bounds.unanswered }),
+    shown(name('start of a bare Node'), bare, 's'),
+    ...time('writes, p99', p99(0), answerRatio),
+    ...time('reads, p99', p99(1), answerRatio),
+    ...time('until all was as before', whole, wholeRatio),
   ]
 }
 

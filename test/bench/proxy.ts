@@ -1,6 +1,6 @@
 // What the network costs: a new connection through a ClusterIP beside one straight to the same Pod, with one Service and with ten
 // thousand (parts/proxy-rules.ts, in a network namespace of its own); requests through Ingress beside a plain reverse proxy and
-// Debian's nginx before the same backend; answers of the DNS server. No cluster is needed: the parts are the daemon's own.
+// Debian's nginx before the same backend; answers of the DNS server beside a UDP echo. No cluster is needed: the parts are the daemon's own.
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -11,11 +11,14 @@ import { join } from 'node:path'
 import packet from 'dns-packet'
 import { buildImage, nginxRecipe } from '../../node/cli/machines/images.ts'
 import { describeLoad, secondsUntil } from './cluster.ts'
-import { answer, benchOptions, type Figure, median, rounded, spread } from './figures.ts'
-import { quantile, type Round, roundOf, runLoad } from './load.ts'
+import { answer, benchOptions, type Figure, median, ratio } from './figures.ts'
+import { type Round, roundOf, runLoad } from './load.ts'
 import type { ConnectSamples, RulesSamples } from './parts/proxy-rules.ts'
+import { referenced } from './parts/reference.ts'
+import { compared, inTurns, medianRatio, pick } from './turns.ts'
 
-const bounds = { serviceRatio: 1.1, loadMs: 2_000, changeMs: 50, ingressRatio: 1, dnsPerSecond: 10_000, dnsP99Ms: 5 } as const
+/** All are ratios. */
+const bounds = { service: 1.1, load: 3, changeMedian: 2.5, changeMaximum: 10, ingress: 1, dnsRate: 0.6, dnsP99: 2.5 } as const
 const here = '127.0.0.1'
 const httpClients = 32
 const dnsClients = 48
@@ -33,7 +36,8 @@ const children: ChildProcess[] = []
 async function part(role: string, ...words: readonly string[]): Promise<number> {
   const child = spawn(process.execPath, [join(import.meta.dirname, 'parts/proxy-part.ts'), role, ...words], { stdio: ['ignore', 'pipe', 'inherit'] })
   children.push(child)
-  const [data] = (await once(child.stdout, 'data')) as [Buffer]
+  const [data]: readonly unknown[] = await Promise.race([once(child.stdout, 'data'), once(child, 'exit')])
+  if (!Buffer.isBuffer(data)) throw new Error(`the part ${role} did not start`)
   return Number(data.toString())
 }
 
@@ -53,7 +57,17 @@ function rulesSamples(quick: boolean): RulesSamples {
 function connectionFigures(what: string, { directMs, serviceMs }: ConnectSamples, say: Say): Figure {
   const [direct, service] = [median(directMs), median(serviceMs)]
   say(`${what}: straight ${(direct * 1000).toFixed(0)} us, through the Service ${(service * 1000).toFixed(0)} us, medians of ${directMs.length}`)
-  return { name: `${what}: a new connection, times a direct one`, value: rounded(service / direct), unit: 'x', atMost: bounds.serviceRatio }
+  return ratio(`${what}: a new connection, times a direct one`, service / direct, { atMost: bounds.service })
+}
+
+function rulesFigures({ loadMs, rawLoadMs, changesMs: { result: changesMs, referenceMs } }: RulesSamples): readonly Figure[] {
+  const load = { name: '10,000 Services: cold, until the rules are in force', unit: 'ms', baseline: 'nft alone', limit: { atMost: bounds.load } }
+  const change = "10,000 Services: one endpoint's change in force"
+  return [
+    ...compared(load, [{ ours: loadMs, baseline: rawLoadMs }]),
+    ...referenced(`${change}, median`, { result: median(changesMs), referenceMs }, bounds.changeMedian),
+    ...referenced(`${change}, maximum`, { result: Math.max(...changesMs), referenceMs }, bounds.changeMaximum),
+  ]
 }
 
 /** Kept connections, each with one request under way: what a proxy answers in a second. */
@@ -140,12 +154,12 @@ async function ingressFigures(quick: boolean, folder: string, say: Say): Promise
   keepTo(`0-${last}`, process.pid)
   const of = (name: string): number => median(perSecond.get(name) ?? [])
   for (const name of ports.keys()) say(`${name}: ${of(name).toFixed(0)} requests a second`)
-  const ratios = (perSecond.get('Ingress') ?? []).map((value, at) => value / (perSecond.get('plain')?.[at] ?? Number.NaN))
-  return [{ name: 'Ingress: requests a second, times a plain proxy', value: rounded(median(ratios)), unit: 'x', atLeast: bounds.ingressRatio }]
+  const turns = (perSecond.get('Ingress') ?? []).map((ours, at) => ({ ours, baseline: perSecond.get('plain')?.[at] ?? Number.NaN }))
+  return [ratio('Ingress: requests a second, times a plain proxy', medianRatio(turns), { atLeast: bounds.ingress })]
 }
 
-async function dnsFigures(quick: boolean, say: Say): Promise<readonly Figure[]> {
-  const port = await part('dns')
+/** Askers with one question under way each. */
+async function dnsRound(port: number, durationMs: number): Promise<Round> {
   const question = (id: number): Buffer => packet.encode({ type: 'query', id, flags: packet.RECURSION_DESIRED, questions: [{ type: 'A', name: 'web.default.svc.cluster.local' }] })
   const questions = Array.from({ length: dnsClients }, (_, at) => question(at))
   const socket = createSocket('udp4')
@@ -157,14 +171,21 @@ async function dnsFigures(quick: boolean, say: Say): Promise<readonly Figure[]> 
     waiting[client] = resolve
     socket.send(questions[client] ?? Buffer.alloc(0))
   })
-  await runLoad({ clients: dnsClients, durationMs: 500, firstClient: 0 }, ask)
-  const result = await runLoad({ clients: dnsClients, durationMs: quick ? 2_000 : 10_000, firstClient: 0 }, ask)
+  const result = await runLoad({ clients: dnsClients, durationMs, firstClient: 0 }, ask)
   socket.close()
-  const perSecond = (result.count / result.elapsedMs) * 1000
-  say(`DNS: ${perSecond.toFixed(0)} answers a second with ${dnsClients} askers, median ${quantile(result.latenciesMs, 0.5).toFixed(2)} ms`)
+  return roundOf([result])
+}
+
+async function dnsFigures(quick: boolean): Promise<readonly Figure[]> {
+  const [dns, echo] = [await part('dns'), await part('echo')]
+  const sides = (durationMs: number) => ({ ours: () => dnsRound(dns, durationMs), baseline: () => dnsRound(echo, durationMs) })
+  // Both are warm before anything counts.
+  await inTurns(1, sides(500))
+  const turns = await inTurns(quick ? 2 : 10, sides(1_000))
+  const baseline = 'a UDP echo'
   return [
-    { name: 'DNS: answers a second', value: rounded(perSecond), unit: 'n', atLeast: bounds.dnsPerSecond },
-    { name: 'DNS: time of an answer, p99', value: rounded(quantile(result.latenciesMs, 0.99)), unit: 'ms', atMost: bounds.dnsP99Ms },
+    ...compared({ name: 'DNS: answers a second', unit: 'n', baseline, limit: { atLeast: bounds.dnsRate } }, pick(turns, ({ perSecond }) => perSecond)),
+    ...compared({ name: 'DNS: time of an answer, p99', unit: 'ms', baseline, limit: { atMost: bounds.dnsP99 } }, pick(turns, ({ p99Ms }) => p99Ms)),
   ]
 }
 
@@ -177,10 +198,9 @@ async function main(): Promise<number> {
     const figures: Figure[] = [
       connectionFigures('one Service', rules.one, say),
       connectionFigures('10,000 Services', rules.many, say),
-      { name: '10,000 Services: cold, until the rules are in force', value: rounded(rules.loadMs), unit: 'ms', atMost: bounds.loadMs },
-      ...spread("10,000 Services: one endpoint's change in force", rules.changesMs, 'ms', bounds.changeMs),
+      ...rulesFigures(rules),
       ...(await ingressFigures(options.quick, folder, say)),
-      ...(await dnsFigures(options.quick, say)),
+      ...(await dnsFigures(options.quick)),
     ]
     say(describeLoad())
     return answer(figures, options, (line) => process.stdout.write(`${line}\n`))

@@ -9,7 +9,7 @@ import type { Pod } from '../../node/objects/generated/core-v1.ts'
 import { measureFirst } from './busy.ts'
 import { BenchCluster, describeLoad, isServing, secondsUntil, webPods } from './cluster.ts'
 import { describeKnocks, type Door, Knocking, type Knocks, webDoors } from './doors.ts'
-import { answer, benchOptions, type Figure, spread } from './figures.ts'
+import { answer, benchOptions, count, type Figure, timerSpread } from './figures.ts'
 
 const bounds = { firstNewPodSeconds: 25, failedRequests: 0 } as const
 const few = 3
@@ -153,9 +153,11 @@ async function measure(cluster: BenchCluster, quick: boolean, say: Say): Promise
   const all = rounds.flatMap((round) => [...round.values()])
   const asked = all.reduce((sum, one) => sum + one.count, 0)
   say(`${asked} requests in ${rounds.length} rounds`)
+  const failed = all.reduce((sum, one) => sum + one.failures, 0)
   return [
-    { name: 'requests that failed while it grew, shrank and was replaced', value: all.reduce((sum, one) => sum + one.failures, 0), unit: 'n', atMost: bounds.failedRequests },
-    ...spread('load doubled: first new Pod Ready', first, 's', bounds.firstNewPodSeconds),
+    count('requests that failed while it grew, shrank and was replaced', failed, 'n', { atMost: bounds.failedRequests }),
+    // The periods of the metrics and of the autoscaler decide it.
+    ...timerSpread('load doubled: first new Pod Ready', first, 's', bounds.firstNewPodSeconds),
   ]
 }
 

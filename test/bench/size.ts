@@ -4,16 +4,16 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { describeLoad } from './cluster.ts'
-import { answer, benchOptions, type Figure, rounded } from './figures.ts'
+import { answer, benchOptions, count, type Figure, ratio, shown, timer } from './figures.ts'
+import { besideReference, referenced, type Referenced } from './parts/reference.ts'
 import { measureTraffic, type Traffic } from './parts/size-traffic.ts'
 import type { WireAnswer } from './parts/size-wire.ts'
 import type { SizeAnswer, SizeOrder, SizeSample } from './parts/size-works.ts'
 import { costOf, describeCosts, type Parts } from './size-table.ts'
 
-const bounds = {
-  idleBytes: 500, leaderBytes: 3_000, everywhereMs: 100, sendMs: 0.4,
-  memoryMiB: 900, takeoverMs: 15_000, turnMs: 2_000, podMs: 20, growth: 1.5, decisionMs: 5, changeMs: 4, openMs: 10_000, snapshotMs: 10_000,
-} as const
+const bounds = { idleBytes: 500, leaderBytes: 3_000, everywhereMs: 100, memoryMiB: 900, growth: 1.5 } as const
+/** Of processor times, as ratios to the reference computation. */
+const ratios = { send: 0.055, takeover: 1_100, turn: 160, pod: 2.5, decision: 0.4, change: 0.35, open: 1_200, snapshot: 900 } as const
 const orders: { readonly full: SizeOrder & { readonly peers: number }; readonly quick: SizeOrder & { readonly peers: number } } = {
   full: { peers: 100, nodes: 100, pods: [2_000, 20_000] },
   quick: { peers: 24, nodes: 20, pods: [200, 2_000] },
@@ -37,45 +37,48 @@ function partsOf({ samples: [few, many], changesPerPod, bytesPerChange }: SizeAn
 
 function trafficFigures({ peers, leader, other, everywhereP99Ms, missing }: Traffic): readonly Figure[] {
   return [
-    { name: `sent by a peer of ${peers}, idle`, value: rounded(other.bytes), unit: 'B/s', atMost: bounds.idleBytes },
-    { name: 'sent by their leader, idle', value: rounded(leader.bytes), unit: 'B/s', atMost: bounds.leaderBytes },
-    { name: `a write has reached all ${peers}, p99`, value: rounded(everywhereP99Ms), unit: 'ms', atMost: bounds.everywhereMs },
-    { name: 'writes that one of them lacks 2 s later', value: missing, unit: '', atMost: 0 },
+    count(`sent by a peer of ${peers}, idle`, other.bytes, 'B/s', { atMost: bounds.idleBytes }),
+    count('sent by their leader, idle', leader.bytes, 'B/s', { atMost: bounds.leaderBytes }),
+    timer(`a write has reached all ${peers}, p99`, everywhereP99Ms, 'ms', bounds.everywhereMs),
+    count('writes that one of them lacks 2 s later', missing, '', { atMost: 0 }),
   ]
 }
 
-function podFigures({ samples: [few, many], openMs, snapshotMs }: SizeAnswer): readonly Figure[] {
+function podFigures({ result: { samples: [few, many], openMs, snapshotMs }, referenceMs }: Referenced<SizeAnswer>): readonly Figure[] {
   if (few === undefined || many === undefined) return []
   const what = `${many.pods} Pods`
+  const time = (name: string, ms: number, atMost: number): readonly Figure[] => referenced(`${what}: ${name}`, { result: ms, referenceMs }, atMost)
   return [
-    { name: `${what}: memory with controllers`, value: rounded(many.memoryWithWorksMiB), unit: 'MiB', atMost: bounds.memoryMiB },
-    { name: `${what}: controllers begin`, value: rounded(many.takeoverMs), unit: 'ms', atMost: bounds.takeoverMs },
-    { name: `${what}: the longest turn meanwhile`, value: rounded(many.longestTurnMs), unit: 'ms', atMost: bounds.turnMs },
-    { name: `${what}: one more Pod`, value: rounded(many.podMs), unit: 'ms', atMost: bounds.podMs },
-    { name: `${what}: times as much as with ${few.pods}`, value: rounded(many.podMs / few.podMs), unit: 'x', atMost: bounds.growth },
-    { name: `${what}: the scheduler chooses a Node`, value: rounded(many.decisionMs), unit: 'ms', atMost: bounds.decisionMs },
-    { name: `${what}: a peer follows one change`, value: rounded(many.changeMs), unit: 'ms', atMost: bounds.changeMs },
-    { name: `${what}: the state is read from disk`, value: rounded(openMs), unit: 'ms', atMost: bounds.openMs },
-    { name: `${what}: the state is packed for a new peer`, value: rounded(snapshotMs), unit: 'ms', atMost: bounds.snapshotMs },
+    count(`${what}: memory with controllers`, many.memoryWithWorksMiB, 'MiB', { atMost: bounds.memoryMiB }),
+    shown('the reference computation', referenceMs, 'ms'),
+    ...time('controllers begin', many.takeoverMs, ratios.takeover),
+    ...time('the longest turn meanwhile', many.longestTurnMs, ratios.turn),
+    ...time('one more Pod', many.podMs, ratios.pod),
+    ratio(`${what}: times as much as with ${few.pods}`, many.podMs / few.podMs, { atMost: bounds.growth }),
+    ...time('the scheduler chooses a Node', many.decisionMs, ratios.decision),
+    ...time('a peer follows one change', many.changeMs, ratios.change),
+    ...time('the state is read from disk', openMs, ratios.open),
+    ...time('the state is packed for a new peer', snapshotMs, ratios.snapshot),
   ]
 }
 
-function main(): number {
+async function main(): Promise<number> {
   const options = benchOptions(process.argv.slice(2))
   const order = options.quick ? orders.quick : orders.full
   // The parts print JSON for this very program.
-  const pods = JSON.parse(part('size-works', JSON.stringify(order))) as SizeAnswer
-  const wire = JSON.parse(part('size-wire')) as WireAnswer
+  const podsRun = await besideReference((): SizeAnswer => JSON.parse(part('size-works', JSON.stringify(order))))
+  const wireRun = await besideReference((): WireAnswer => JSON.parse(part('size-wire')))
+  const [pods, wire] = [podsRun.result, wireRun.result]
   const traffic = measureTraffic(order.peers, writesPerSecond, Math.round(pods.bytesPerChange))
   const parts = partsOf(pods, wire)
-  const table = describeCosts([3, 24, 50, 100, 200].flatMap((peers) => [120, 10_000, 20_000, 50_000].map((count) => costOf(peers, count, parts))))
+  const table = describeCosts([3, 24, 50, 100, 200].flatMap((peers) => [120, 10_000, 20_000, 50_000].map((podCount) => costOf(peers, podCount, parts))))
   const say = (line: string): void => void (options.json ? process.stderr : process.stdout).write(`${line}\n`)
   for (const line of [describeLoad(), JSON.stringify({ parts, pods, traffic }), ...table]) say(line)
   const figures: readonly Figure[] = [
-    ...trafficFigures(traffic), ...podFigures(pods),
-    { name: 'the leader sends one batch to one more peer', value: rounded(wire.sendMs), unit: 'ms', atMost: bounds.sendMs },
+    ...trafficFigures(traffic), ...podFigures(podsRun),
+    ...referenced('the leader sends one batch to one more peer', { ...wireRun, result: wire.sendMs }, ratios.send),
   ]
   return answer(figures, options, (line) => process.stdout.write(`${line}\n`))
 }
 
-if (import.meta.main) process.exitCode = main()
+if (import.meta.main) process.exitCode = await main()

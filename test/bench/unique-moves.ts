@@ -3,7 +3,7 @@
 import type { Client } from '../../node/client/client.ts'
 import { pods, statefulSets } from '../../node/client/resource-types.ts'
 import { type BenchCluster, isServing, secondsUntil } from './cluster.ts'
-import { type Figure, spread } from './figures.ts'
+import { type Figure, timerSpread } from './figures.ts'
 
 const name = 'bench-unique'
 /** Since the last answer that its peer had; that is at most 2 s older than the fault, from which this counts. */
@@ -51,7 +51,7 @@ export async function uniqueMoves(cluster: BenchCluster, clients: ReadonlyMap<st
       took.push(seconds)
       await undo(peer)
     }
-    figures.push(...spread(`${what}: unique Pod Ready elsewhere`, took, 's', readySeconds))
+    figures.push(...timerSpread(`${what}: unique Pod Ready elsewhere`, took, 's', readySeconds))
   }
   return figures
 }

@@ -8,9 +8,10 @@ import { events, persistentVolumes, pods, statefulSets } from '../../node/client
 import type { PersistentVolumeClaimSpec, Pod, Volume } from '../../node/objects/generated/core-v1.ts'
 import { ClusterStorage, diskClass } from '../support/csi/cluster-storage.ts'
 import { BenchCluster, describeLoad, isServing, secondsUntil } from './cluster.ts'
-import { answer, benchOptions, type Figure, median, rounded, spread } from './figures.ts'
+import { answer, benchOptions, count, type Figure, timerSpread } from './figures.ts'
+import { compared, inTurns } from './turns.ts'
 
-const bounds = { laterSeconds: 1, movedSeconds: 20 } as const
+const bounds = { withVolumeRatio: 2.5, movedSeconds: 20 } as const
 const timeoutSeconds = 60
 /** Pods on one peer, one of whose volumes never comes. */
 const crowd = 100
@@ -39,15 +40,13 @@ async function start(client: Client, name: string, volumes: readonly Volume[]): 
 
 /** The volumes are there already: to make them is the driver's work. */
 async function startsLater(client: Client, storage: ClusterStorage, rounds: number, say: Say): Promise<readonly Figure[]> {
-  const [bare, full]: [number[], number[]] = [[], []]
-  for (let round = 0; round < rounds; round++) {
-    const claimName = `bench-${round}`
-    await storage.make(claimName)
-    bare.push(await start(client, `bench-bare-${round}`, []))
-    full.push(await start(client, `bench-full-${round}`, [{ name: 'data', persistentVolumeClaim: { claimName } }]))
-    say(`Ready after ${bare.at(-1)?.toFixed(2)} s, with a volume after ${full.at(-1)?.toFixed(2)} s`)
-  }
-  return [{ name: 'a volume makes a Pod Ready later by, median', value: rounded(median(full) - median(bare)), unit: 's', atMost: bounds.laterSeconds }]
+  for (let round = 0; round < rounds; round++) await storage.make(`bench-${round}`)
+  const turns = await inTurns(rounds, {
+    ours: (round) => start(client, `bench-full-${round}`, [{ name: 'data', persistentVolumeClaim: { claimName: `bench-${round}` } }]),
+    baseline: (round) => start(client, `bench-bare-${round}`, []),
+  })
+  for (const { ours, baseline } of turns) say(`Ready after ${baseline.toFixed(2)} s, with a volume after ${ours.toFixed(2)} s`)
+  return compared({ name: 'a Pod with a volume Ready', unit: 's', baseline: 'one without', limit: { atMost: bounds.withVolumeRatio } }, turns)
 }
 
 async function moves(cluster: BenchCluster, clients: ReadonlyMap<string, Client>, storage: ClusterStorage, rounds: number, say: Say): Promise<readonly Figure[]> {
@@ -92,7 +91,7 @@ async function moves(cluster: BenchCluster, clients: ReadonlyMap<string, Client>
     const back = await secondsUntil(performance.now(), timeoutSeconds, () => cluster.allReady(clientOf(victim)), 500)
     if (Number.isNaN(back)) throw new Error(`${victim} was not back within ${timeoutSeconds} s`)
   }
-  return spread('machine killed: StatefulSet Ready elsewhere with its data', took, 's', bounds.movedSeconds)
+  return timerSpread('machine killed: StatefulSet Ready elsewhere with its data', took, 's', bounds.movedSeconds)
 }
 
 /** Says of each Pod that is not Ready how far it has come, and what it was told last. */
@@ -106,19 +105,19 @@ async function explainWaiting(client: Client, say: Say): Promise<void> {
 }
 
 /** One driver call hangs for ever; all other Pods of the peer must get their volumes. */
-async function crowded(client: Client, peer: string, storage: ClusterStorage, count: number, say: Say): Promise<readonly Figure[]> {
+async function crowded(client: Client, peer: string, storage: ClusterStorage, podCount: number, say: Say): Promise<readonly Figure[]> {
   storage.store.order('NodeStageVolume', { kind: 'hang', times: 1 })
   const startMs = performance.now()
   const volumes = [{ name: 'data', ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }]
-  await Promise.all(Array.from({ length: count }, (_, number) => client.resource(pods).create(podOf(`bench-crowd-${number}`, volumes, peer))))
+  await Promise.all(Array.from({ length: podCount }, (_, number) => client.resource(pods).create(podOf(`bench-crowd-${number}`, volumes, peer))))
   let ready = 0
   const took = await secondsUntil(startMs, crowdTimeoutSeconds, async () => {
     ready = (await client.resource(pods).list({ namespace: 'default', labelSelector: 'app=bench-volumes' })).items.filter(isServing).length
-    return ready >= count - 1
+    return ready >= podCount - 1
   }, 500)
-  say(`${ready} of ${count} Pods with volumes were Ready on one peer after ${took.toFixed(2)} s, while a driver call for one of them hung`)
-  if (ready < count - 1) await explainWaiting(client, say)
-  return [{ name: `of ${count} Pods with volumes on one peer, Ready while one driver call hangs`, value: ready, unit: 'Pods', atLeast: count - 1 }]
+  say(`${ready} of ${podCount} Pods with volumes were Ready on one peer after ${took.toFixed(2)} s, while a driver call for one of them hung`)
+  if (ready < podCount - 1) await explainWaiting(client, say)
+  return [count(`of ${podCount} Pods with volumes on one peer, Ready while one driver call hangs`, ready, 'Pods', { atLeast: podCount - 1 })]
 }
 
 async function main(): Promise<number> {

@@ -1,12 +1,13 @@
 // Writes at the store's interface beside etcd: three voters and three etcd members on this machine and disk, 1 KiB objects,
-// at several numbers of clients spread over all peers. Rounds of the two take turns, and medians are compared.
+// at several numbers of clients spread over all peers. Rounds of the two take turns, and each round's ratio counts.
 // Shoal's clients run in the peers' own processes, where its API server calls from; etcd's speak gRPC from one process,
 // as an API server does. The loop around the call is the same, and its processor time is printed.
 import { BarePeers } from './bare-peers.ts'
 import { describeLoad } from './cluster.ts'
 import { Etcd } from './etcd.ts'
-import { answer, type BenchOptions, benchOptions, type Figure, median, rounded } from './figures.ts'
+import { answer, type BenchOptions, benchOptions, count, type Figure, ratio, shown } from './figures.ts'
 import { type Round, roundOf } from './load.ts'
+import { inTurns, medianRatio, medians, pick, type Turn } from './turns.ts'
 
 const loads = [
   { clients: 1, ratioAtLeast: 0.7 },
@@ -19,19 +20,19 @@ const roundMs = { full: 6_000, quick: 2_000 } as const
 const rounds = { full: 5, quick: 2 } as const
 const warmUpMs = { full: 6_000, quick: 2_000 } as const
 
-const middle = (all: readonly Round[], of: (round: Round) => number): number => median(all.map(of))
-
 /** Throughput and p99 of both sides as figures: ratios have bounds, absolute numbers only say where they stand. */
-export function compared(what: string, ours: readonly Round[], theirs: readonly Round[], ratioAtLeast: number): readonly Figure[] {
-  const failures = ours.reduce((sum, round) => sum + round.failures, 0)
+function figuresOf(what: string, turns: readonly Turn<Round>[], ratioAtLeast: number): readonly Figure[] {
+  const rates = pick(turns, ({ perSecond }) => perSecond)
+  const p99s = pick(turns, ({ p99Ms }) => p99Ms)
+  const failures = turns.reduce((sum, { ours }) => sum + ours.failures, 0)
   return [
-    { name: `${what}: Shoal`, value: rounded(middle(ours, (round) => round.perSecond)), unit: '/s', atLeast: 0 },
-    { name: `${what}: etcd`, value: rounded(middle(theirs, (round) => round.perSecond)), unit: '/s', atLeast: 0 },
-    { name: `${what}: throughput, Shoal to etcd`, value: rounded(middle(ours, (round) => round.perSecond) / middle(theirs, (round) => round.perSecond)), unit: '', atLeast: ratioAtLeast },
-    { name: `${what}: p99 of Shoal`, value: rounded(middle(ours, (round) => round.p99Ms)), unit: 'ms', atLeast: 0 },
-    { name: `${what}: p99 of etcd`, value: rounded(middle(theirs, (round) => round.p99Ms)), unit: 'ms', atLeast: 0 },
-    { name: `${what}: p99, Shoal to etcd`, value: rounded(middle(ours, (round) => round.p99Ms) / middle(theirs, (round) => round.p99Ms)), unit: '', atMost: p99RatioAtMost },
-    { name: `${what}: failed requests of Shoal`, value: failures, unit: '', atMost: 0 },
+    shown(`${what}: Shoal`, medians(rates).ours, '/s'),
+    shown(`${what}: etcd`, medians(rates).baseline, '/s'),
+    ratio(`${what}: throughput, Shoal to etcd`, medianRatio(rates), { atLeast: ratioAtLeast }),
+    shown(`${what}: p99 of Shoal`, medians(p99s).ours, 'ms'),
+    shown(`${what}: p99 of etcd`, medians(p99s).baseline, 'ms'),
+    ratio(`${what}: p99, Shoal to etcd`, medianRatio(p99s), { atMost: p99RatioAtMost }),
+    count(`${what}: failed requests of Shoal`, failures, '', { atMost: 0 }),
   ]
 }
 
@@ -48,14 +49,12 @@ export async function besideEtcd(kind: 'write' | 'read', loads: readonly { reado
       await peers.load('write', 64, warmUpMs[size], 0)
       await etcd.load('write', 64, warmUpMs[size], 0)
       for (const { clients, ratioAtLeast } of loads) {
-        const ours: Round[] = []
-        const theirs: Round[] = []
-        for (let round = 0; round < rounds[size]; round++) {
-          ours.push(roundOf(await peers.load(kind, clients, roundMs[size], round)))
-          theirs.push(roundOf([await etcd.load(kind, clients, roundMs[size], round)]))
-          say(`${clients} clients, round ${round}: Shoal ${JSON.stringify(ours.at(-1))} etcd ${JSON.stringify(theirs.at(-1))}`)
-        }
-        figures.push(...compared(`${clients} clients`, ours, theirs, ratioAtLeast))
+        const turns = await inTurns(rounds[size], {
+          ours: async (round) => roundOf(await peers.load(kind, clients, roundMs[size], round)),
+          baseline: async (round) => roundOf([await etcd.load(kind, clients, roundMs[size], round)]),
+        })
+        for (const [round, { ours, baseline }] of turns.entries()) say(`${clients} clients, round ${round}: Shoal ${JSON.stringify(ours)} etcd ${JSON.stringify(baseline)}`)
+        figures.push(...figuresOf(`${clients} clients`, turns, ratioAtLeast))
       }
     } finally {
       await peers.end()

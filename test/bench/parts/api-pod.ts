@@ -1,5 +1,8 @@
 // The Pod that the benchmarks of the API write.
 
+/** Where the Pods are. */
+export const namespace = 'bench-api'
+
 /** A Pod as a Deployment makes them, for a scheduler that does not exist, so that it never runs. */
 export const podOf = (namespace: string, number: string) => ({
   apiVersion: 'v1', kind: 'Pod',

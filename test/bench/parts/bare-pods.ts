@@ -105,11 +105,12 @@ async function must(file: string, ...args: readonly string[]): Promise<string> {
 export async function makeBarePods(cluster: BenchCluster, count: number): Promise<BareCost> {
   const pids = await cluster.local.pids()
   const { machines } = cluster.local
-  const bare = new BarePods(cluster, machines.map(({ name, lib }, at) => {
+  const shares = machines.map(({ name, lib }, at) => {
     const pid = pids.get(name)?.machinePid
     if (pid === undefined) throw new Error(`${name} does not run`)
     return { pid, lib, count: Math.floor((count + at) / machines.length) }
-  }))
+  })
+  const bare = new BarePods(cluster, shares.filter((share) => share.count > 0))
   try {
     await bare.prepare()
     const cost = await bare.forEach(makeOne)

@@ -11,10 +11,16 @@ import type { Address } from './raw-client.ts'
 import { reservePort } from '../../support/ports.ts'
 
 const host = '127.0.0.1'
+const loopPrograms = ['kube-controller-manager', 'kube-scheduler'] as const
+
+/** Those of a whole control plane's programs that are not in the PATH. */
+export function missingPrograms(): readonly string[] {
+  return ['etcd', 'kube-apiserver', ...loopPrograms].filter((name) => findProgram(name) === undefined)
+}
 
 function programOf(name: string): string {
   const file = findProgram(name)
-  if (file === undefined) throw new Error(`${name} is not in the PATH, and there is nothing to compare with: it is among the server binaries of Kubernetes 1.32`)
+  if (file === undefined) throw new Error(`${name} is not in the PATH, and there is nothing to compare with: it is among the server binaries of Kubernetes`)
   return file
 }
 
@@ -48,6 +54,9 @@ export interface ControlPlaneShape {
   readonly controllers: boolean
 }
 
+/** What survives the loss of a replica, as three peers do. */
+export const threeReplicas: ControlPlaneShape = { replicas: 3, controllers: true }
+
 /** A control plane whose programs have been started; it may not serve yet. */
 export interface ControlPlane {
   readonly folder: string
@@ -61,7 +70,7 @@ export interface ControlPlane {
 /** Throws before it starts anything if a program is missing. */
 export async function startControlPlane({ replicas, controllers }: ControlPlaneShape): Promise<ControlPlane> {
   const server = programOf('kube-apiserver')
-  const loops = controllers ? ['kube-controller-manager', 'kube-scheduler'].map(programOf) : []
+  const loops = controllers ? loopPrograms.map(programOf) : []
   const etcd = await Etcd.start(replicas)
   const folder = mkdtempSync(join(tmpdir(), 'shoal-bench-kubernetes-'))
   const ports = await Promise.all(Array.from({ length: replicas }, reservePort))

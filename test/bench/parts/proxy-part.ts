@@ -1,6 +1,7 @@
 // One server of `bench proxy` as a process of its own, so that what is measured shares no loop with what measures: the backend,
-// a plain reverse proxy as one writes it with node:http, the Ingress proxy, or the DNS server. It prints its port and serves
+// a plain reverse proxy as one writes it with node:http, the Ingress proxy, a UDP echo, or the DNS server. It prints its port and serves
 // until it is killed.
+import { createSocket } from 'node:dgram'
 import { Agent, createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { silentLogger } from '../../../node/base/logger.ts'
@@ -8,6 +9,7 @@ import { noMetrics } from '../../../node/base/metrics.ts'
 import { DnsServer } from '../../../node/network/dns/server.ts'
 import { IngressServer } from '../../../node/network/ingress/server.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
+import { reservePort } from '../../support/ports.ts'
 
 const here = '127.0.0.1'
 const [role = '', backendPort = '0'] = process.argv.slice(2)
@@ -45,15 +47,26 @@ async function dns(): Promise<void> {
     service: (namespace: string, name: string) => ({ metadata: { name, namespace }, spec: { clusterIP: '10.96.0.80' } }),
     trusted: <E>(endpoints: readonly E[]): readonly E[] => endpoints,
   }
-  const server = new DnsServer({ view: () => view, version: () => 1, clock: systemClock(), logger: silentLogger, metrics: noMetrics }, { address: here, port: 0, upstreams: () => [] })
+  // It listens by TCP too, where a port that the kernel chose for UDP may be taken.
+  const port = await reservePort()
+  const server = new DnsServer({ view: () => view, version: () => 1, clock: systemClock(), logger: silentLogger, metrics: noMetrics }, { address: here, port, upstreams: () => [] })
   await server.start()
   say(server.port())
+}
+
+/** The least that a DNS server does: each datagram goes back as it came. */
+function echo(): void {
+  // As the DNS server does, it spares each answer Node's look-up of an address that is one already.
+  const socket = createSocket({ type: 'udp4', lookup: (address, _options, callback) => callback(null, address, 4) })
+  socket.on('message', (message, from) => socket.send(message, from.port, from.address))
+  socket.bind(0, here, () => say(socket.address().port))
 }
 
 switch (role) {
   case 'backend': listen(createServer((_, outgoing) => outgoing.writeHead(200, { 'content-type': 'text/html', 'content-length': page.length }).end(page))); break
   case 'plain': listen(plainProxy(Number(backendPort))); break
   case 'ingress': await ingress(Number(backendPort)); break
+  case 'echo': echo(); break
   case 'dns': await dns(); break
   default: throw new Error(`there is no part ${role}`)
 }

@@ -16,14 +16,19 @@ import { FlowsDriver } from '../../../node/network/proxy/flows-driver.ts'
 import type { Rule } from '../../../node/network/proxy/model.ts'
 import { NftDriver } from '../../../node/network/proxy/nft-driver.ts'
 import { Proxy } from '../../../node/network/proxy/proxy.ts'
+import { elementsOf, wholeTable } from '../../../node/network/proxy/rules.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
+import { median } from '../figures.ts'
+import { besideReference, type Referenced } from './reference.ts'
 
 /** What it prints; milliseconds. */
 export interface RulesSamples {
   readonly one: ConnectSamples
   readonly many: ConnectSamples
   readonly loadMs: number
-  readonly changesMs: readonly number[]
+  /** What nft alone needs for the same rules. */
+  readonly rawLoadMs: number
+  readonly changesMs: Referenced<readonly number[]>
 }
 
 export interface ConnectSamples {
@@ -78,9 +83,11 @@ class StandIn implements Transport {
 /** Tells when rules are in force. */
 class TimedDriver extends NftDriver {
   inForce: () => void = () => undefined
+  rules: readonly Rule[] = []
 
   override async apply(rules: readonly Rule[], fenced: readonly string[]): Promise<void> {
     await super.apply(rules, fenced)
+    this.rules = rules
     this.inForce()
   }
 }
@@ -121,8 +128,20 @@ async function startProxy(count: number): Promise<{ readonly proxy: Proxy; reado
   await proxy.start()
   return { proxy, driver, api, loadMs, stop: async () => {
     await proxy.stop()
-    informers.stop()
+    await informers.stop()
   } }
+}
+
+/** nft alone loads the finished tables, as the first time; the median of three. The proxy must have stopped. */
+function nftAloneMs(rules: readonly Rule[]): number {
+  const input = families.map((context) => wholeTable(context, elementsOf(rules, [], context.family, []))).join('\n')
+  const samples = Array.from({ length: 3 }, () => {
+    execFileSync('nft', ['flush', 'ruleset'])
+    const startMs = performance.now()
+    execFileSync('nft', ['-f', '-'], { input })
+    return performance.now() - startMs
+  })
+  return median(samples)
 }
 
 async function connected(host: string, port: number): Promise<number> {
@@ -188,9 +207,10 @@ const one = await connections(Number(values.connections))
 await few.stop()
 const full = await startProxy(Number(values.services))
 const many = await connections(Number(values.connections))
-const changesMs = await changes(full.api, full.driver, Number(values.changes), Number(values.services))
+const changesMs = await besideReference(() => changes(full.api, full.driver, Number(values.changes), Number(values.services)))
 await full.stop()
+const rawLoadMs = nftAloneMs(full.driver.rules)
 endPod()
-const samples: RulesSamples = { one, many, loadMs: full.loadMs, changesMs }
+const samples: RulesSamples = { one, many, loadMs: full.loadMs, rawLoadMs, changesMs }
 // A pipe takes less at once than ten thousand times are long.
 process.stdout.write(JSON.stringify(samples), () => process.exit(0))
