@@ -97,8 +97,8 @@ describe('tidy / reference', () => {
     deepEqual(recipeSteps().filter(({ file, before }) => before !== undefined && textOf(file).split(`${before}\n`).length !== 2), [])
   })
 
-  it('the README names every benchmark', () => {
+  it('docs/performance.md names every benchmark', () => {
     const names = sources(['test/bench']).filter(({ code }) => code.includes('benchOptions(process.argv')).map(({ path }) => path.replace(/.*\/|\.ts$/g, ''))
-    deepEqual([...textOf('README.md').matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => name).sort(), names.sort())
+    deepEqual([...textOf('docs/performance.md').matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => name).sort(), names.sort())
   })
 })
