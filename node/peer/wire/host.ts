@@ -152,12 +152,18 @@ export class Host {
     return heardOnly(await connection.newStream(protocol, { signal: AbortSignal.timeout(requestTimeoutMs), maxOutboundStreams: maxStreamsPerProtocol }))
   }
 
-  /** Closes all connections with a peer but the oldest; what used the others opens its streams anew. */
-  keepOne(peer: PeerId): void {
+  /**
+   * Closes all connections with a peer but the oldest; what used the others opens its streams anew. While one of them has a stream of the
+   * protocol `spared`, nothing is closed, and the answer is `later`.
+   */
+  keepOne(peer: PeerId, spared?: string): 'later' | undefined {
     const open = this.#connections(peer)
     // While it is not known whose they are, the oldest may be the one that leads nowhere.
-    if (open.some((one) => (this.#copies?.admits(peer, one) ?? true) !== true)) return
-    for (const connection of open.slice(0, -1)) connection.abort(new Error('another connection is kept'))
+    if (open.some((one) => (this.#copies?.admits(peer, one) ?? true) !== true)) return undefined
+    const surplus = open.slice(0, -1)
+    if (surplus.some(({ streams }) => streams.some(({ protocol }) => protocol === spared))) return 'later'
+    for (const connection of surplus) connection.abort(new Error('another connection is kept'))
+    return undefined
   }
 
   /** Ends all connections with a peer at once. */

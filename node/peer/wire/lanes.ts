@@ -16,6 +16,7 @@ import { frameMaxBytes, fullMeshPeers, helloMaxBytes, helloTimeoutMs, maxMessage
 import { Lane } from './lane.ts'
 import { readLineage, type LeftIncarnation, type Lineage } from '../lineage.ts'
 import { parseObject } from '../records.ts'
+import { questionProtocol } from './questions.ts'
 import type { Refusals } from './refusals.ts'
 import type { Trust } from './trust.ts'
 
@@ -140,7 +141,8 @@ export class Lanes {
     this.#merges.get(peer)?.cancel()
     this.#merges.set(peer, this.#deps.clock.after(mergeDelayMs, () => {
       this.#merges.delete(peer)
-      this.#deps.host.keepOne(peer)
+      // A question cannot be asked again: if it is a guest's write, nobody would know whether it happened.
+      if (this.#deps.host.keepOne(peer, questionProtocol) === 'later') this.#mergeLater(peer)
     }))
   }
 

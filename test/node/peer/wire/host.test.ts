@@ -7,6 +7,7 @@ import { createPeerKey } from '../../../../node/identity/peer-key.ts'
 import { addressDialTimeoutMs, handshakeMs } from '../../../../node/peer/limits.ts'
 import { Host } from '../../../../node/peer/wire/host.ts'
 import { Trust } from '../../../../node/peer/wire/trust.ts'
+import { eventually } from '../../../support/eventually.ts'
 
 const greeting = '/test/greeting'
 
@@ -63,6 +64,19 @@ describe('peer / host', function () {
     await bee.host.open(ant.id, ant.host.addresses(), greeting)
     equal((await opening).protocol, greeting)
     ok(performance.now() - startMs < handshakeMs)
+  })
+
+  it('keeps a second connection while a question on it waits for its answer', async () => {
+    const [ant, bee] = await two()
+    const question = '/test/question'
+    await bee.host.handle(question, () => undefined)
+    let connections = 0
+    ant.host.subscribe({ connected: () => void connections++, disconnected: () => undefined })
+    await Promise.all([ant.host.open(bee.id, bee.host.addresses(), greeting), bee.host.open(ant.id, ant.host.addresses(), greeting)])
+    await eventually('both connections', () => connections === 2)
+    const asking = await ant.host.open(bee.id, [], question)
+    deepEqual([ant.host.keepOne(bee.id, question), asking.status], ['later', 'open'])
+    deepEqual([ant.host.keepOne(bee.id, '/test/other'), asking.status, ant.host.connected(bee.id)], [undefined, 'aborted', true])
   })
 
   it('ends no connection for being silent, at either end', async () => {
