@@ -18,8 +18,8 @@ import { compared, inTurns } from './turns.ts'
 
 const bounds = { readyRatio: 25, p99Ratio: 2, startRatio: 25, logMiB: 160 } as const
 const sizes = {
-  full: { objects: 100_000, loadMs: 10_000, logBytes: 2 ** 30, dayWrites: 864_000 },
-  quick: { objects: 10_000, loadMs: 3_000, logBytes: 2 ** 27, dayWrites: 20_000 },
+  full: { objects: 100_000, loadMs: 10_000, logBytes: 2 ** 30, dayWrites: 864_000, isAside: true },
+  quick: { objects: 10_000, loadMs: 3_000, logBytes: 2 ** 27, dayWrites: 20_000, isAside: true },
 } as const
 /** Objects of one transaction while the cluster is filled, and transactions at once. */
 const perTransaction = 100
@@ -34,6 +34,8 @@ export interface Size {
   readonly loadMs: number
   readonly logBytes: number
   readonly dayWrites: number
+  /** Whether the second newcomer gets only the processor time that others leave. On a busy machine that is none. */
+  readonly isAside: boolean
 }
 
 /** Of all files; one that is renamed meanwhile counts nothing. */
@@ -78,7 +80,7 @@ export async function newcomer(cluster: BarePeers, size: Size): Promise<readonly
   // takes what the others leave, and the pace leaves some.
   const steady = { clients, firstClient: 0, everyMs: (clients * 1_000) / steadyPerSecond }
   const before = roundOf([await leader.load('write', { ...steady, durationMs: size.loadMs })])
-  const { meanwhile } = await joinUnder(cluster, size.objects, { ...steady, durationMs: 1_000 }, true)
+  const { meanwhile } = await joinUnder(cluster, size.objects, { ...steady, durationMs: 1_000 }, size.isAside)
   return [
     ...compared({ name: `a new peer ready, ${size.objects} objects`, unit: 's', baseline: 'the raw cost', limit: { atMost: bounds.readyRatio } }, joins),
     shown(`p99 of ${steadyPerSecond} writes a second before`, before.p99Ms, 'ms'),

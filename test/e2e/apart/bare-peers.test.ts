@@ -5,7 +5,7 @@ import { BarePeers } from '../../bench/bare-peers.ts'
 import { daysWrites, newcomer } from '../../bench/catchup.ts'
 import { roundOf } from '../../bench/load.ts'
 
-const small = { objects: 300, loadMs: 300, logBytes: 2 ** 20, dayWrites: 300 }
+const small = { objects: 300, loadMs: 300, logBytes: 2 ** 20, dayWrites: 300, isAside: false }
 
 describe('bench / bare peers', function () {
   this.timeout(120_000)
