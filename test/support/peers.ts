@@ -104,6 +104,8 @@ export class TestCluster {
   /** Joins by an invitation of `through`, and starts. */
   async join(name: string, through: string, role: InvitationTerms['role'] = 'peer'): Promise<TestPeer> {
     if (role === 'guest') await eventually('all peers say that they know guests', () => agreedLevel(this.get(through).store) >= guestLevel)
+    // An invitation is a write, which is refused at once while the peers that have just started elect a leader.
+    await eventually('a majority', () => this.get(through).peer.agreed.quorum(), 30_000)
     const text = await this.invite(through, { ...oneDay, role })
     await joinCluster(this.directory(name), text, { name, addresses: [], hosts: [], zone: '' }, clock)
     return this.start(name)

@@ -57,6 +57,8 @@ describe('peer / guests / guest', function () {
     const key = peerKeyOf(peer.peerId)
     const record = parseObject(store.get(key)?.value)
     assert.equal((await peer.commit({ conditions: [], writes: [putJson(key, { ...record, note: 'moved' })] }, 10_000)).kind, 'applied')
+    // Another full peer may have taken the write.
+    await cluster.get('ant').peer.agreed.barrier(10_000)
     assert.equal(parseObject(cluster.get('ant').store.get(key)?.value)?.['note'], 'moved')
     assert.equal(parseObject(store.get(key)?.value)?.['note'], 'moved')
     const refused = (error: unknown): boolean => noAgreement.is(error) && error.details.reason === 'overloaded'
