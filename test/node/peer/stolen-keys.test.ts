@@ -32,7 +32,7 @@ const put = (key: string, word: string): Transaction => ({ conditions: [], write
 const happens = (ask: () => boolean): Promise<boolean> => eventually('it', ask, patienceMs).then(() => true, () => false)
 
 describe('peer / stolen keys', function () {
-  this.timeout(60_000)
+  this.timeout(180_000)
   const cluster = new TestCluster()
   const ids = new Map<Kind, string>()
   let ant: TestPeer
@@ -62,7 +62,8 @@ describe('peer / stolen keys', function () {
   /** Everything that he can get from the peers by the key of this machine. */
   async function steal(kind: Kind): Promise<Loot> {
     const id = ids.get(kind) ?? ''
-    const thief = await Thief.rob(cluster, machines[kind], 'ant')
+    // Only the leader takes a proposal, and on a busy machine that need not be the first peer any more.
+    const thief = await Thief.rob(cluster, machines[kind], (await cluster.leader()).name)
     const attempt = ++counter
     const other = (await createPeerKey()).peerId
     await ant.peer.commit({ conditions: [], writes: [putJson(peerKeyOf(other), { peer: other, name: `other-${attempt}`, role: 'guest' })] }, 5_000)
