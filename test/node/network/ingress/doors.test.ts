@@ -90,7 +90,8 @@ describe('network / ingress / doors', () => {
     })
     backend.listen(0, '127.0.0.1')
     await once(backend, 'listening')
-    proxy = new IngressServer(() => undefined)
+    // The backend shares this thread, which a flood of requests holds up for seconds on a busy machine.
+    proxy = new IngressServer(() => undefined, { ...ingressTimes, connectMs: 30_000 })
     impatient = new IngressServer(() => undefined, times)
     // Only silence ends soon here, and no handshake.
     restless = new IngressServer(() => undefined, { ...ingressTimes, requestMs: times.requestMs, idleMs: times.idleMs })
