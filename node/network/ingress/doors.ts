@@ -104,7 +104,11 @@ function createMultiplexed(keeper: DoorKeeper, times: IngressTimes): Http2Server
   })
   server.on('session', (session) => {
     const open = new Set<ServerHttp2Stream>()
+    let streamsThisTurn = 0
     session.on('stream', (stream) => {
+      // After too many resets nghttp2 says GOAWAY, but first goes through all that it has read, and each request would dial a backend.
+      if (streamsThisTurn++ === 0) setImmediate(() => (streamsThisTurn = 0))
+      if (streamsThisTurn > ingressStreams + ingressResetBurst) session.destroy()
       open.add(stream)
       stream.once('close', () => open.delete(stream))
     })

@@ -9,6 +9,7 @@ import { connect as connectTls } from 'node:tls'
 import { createAuthority } from '../../../../node/identity/ca.ts'
 import { IngressServer } from '../../../../node/network/ingress/server.ts'
 import { isIpv6On } from '../../../../node/platform/ipv6.ts'
+import { ingressResetBurst, ingressStreams } from '../../../../node/network/limits.ts'
 import { ingressTimes } from '../../../../node/network/ingress/times.ts'
 import { delayedAckMs, leastGapMs } from '../../../support/answers-in-parts.ts'
 
@@ -90,8 +91,7 @@ describe('network / ingress / doors', () => {
     })
     backend.listen(0, '127.0.0.1')
     await once(backend, 'listening')
-    // The backend shares this thread, which a flood of requests holds up for seconds on a busy machine.
-    proxy = new IngressServer(() => undefined, { ...ingressTimes, connectMs: 30_000 })
+    proxy = new IngressServer(() => undefined)
     impatient = new IngressServer(() => undefined, times)
     // Only silence ends soon here, and no handshake.
     restless = new IngressServer(() => undefined, { ...ingressTimes, requestMs: times.requestMs, idleMs: times.idleMs })
@@ -219,11 +219,15 @@ describe('network / ingress / doors', () => {
       return Buffer.concat([head, payload])
     }
     const fields = Buffer.concat([Buffer.from([0x82, 0x84, 0x87, 0x41, 8]), Buffer.from('web.test')])
+    let connections = 0
+    backend.on('connection', () => connections++)
     const cancelled = Buffer.from([0, 0, 0, constants.NGHTTP2_CANCEL])
     socket.write(Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), frame(4, 0, 0, Buffer.alloc(0))]))
     for (let stream = 1; stream < 4_000; stream += 2) socket.write(Buffer.concat([frame(1, 5, stream, fields), frame(3, 0, stream, cancelled)]))
     await gone
     equal((await read(open({}))).headers[':status'], 200)
+    // More would overflow the queue of the backend's socket, in which other clients' connections wait too.
+    ok(connections <= ingressStreams + ingressResetBurst + 2, `${connections} connections to the backend`)
   })
 
   it('keeps a client to the streams that it is allowed', async () => {
