@@ -198,7 +198,8 @@ export async function linkProgram(folder: string): Promise<boolean> {
   try {
     mkdirSync(fresh, { recursive: true })
   } catch (error) {
-    return expecting(['EACCES', 'EPERM', 'EROFS'], false)(error)
+    // On a read-only file system a recursive mkdir of Node says ENOENT.
+    return expecting(['EACCES', 'EPERM', 'EROFS', 'ENOENT'], false)(error)
   }
   try {
     return await linkInto(project, fresh)
