@@ -121,6 +121,13 @@ describe('cli / installing / linking', () => {
     equal(run(project)[1], 'changed')
   })
 
+  it('is not made on a read-only file system', () => {
+    const link = `import { linkProgram } from '${root}/node/cli/installing/linking.ts'; console.log(await linkProgram('${project}'))`
+    const readOnly = 'mount --bind -o ro "$0" "$0" && exec "$@"'
+    const said = execFileSync('unshare', ['--mount', 'sh', '-c', readOnly, project, process.execPath, '--input-type=module', '-e', link], { encoding: 'utf8' })
+    equal(said, 'false\n')
+  })
+
   it('is copied along, without those of other sources', async () => {
     await linkProgram(project)
     put('node/part/fail.ts', "export const fail = (): void => console.log('changed')\n", 30)
