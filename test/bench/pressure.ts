@@ -15,9 +15,8 @@ import { type LoadResult, quantile, runLoad } from './load.ts'
 import { startBareNode } from './parts/raw-costs.ts'
 
 const bounds = { ownEnds: 0, leaderChanges: 2, unanswered: 0 } as const
-const middle: Pressed = { busy: 32, answerRatio: 3.5, wholeRatio: 20 }
-/** The bare Node slows down with every busy program, but the daemons have priority over them: so the bounds fall. */
-const levels = { full: [{ busy: 16, answerRatio: 7, wholeRatio: 40 }, middle, { busy: 64, answerRatio: 3.5, wholeRatio: 10 }], quick: [middle] } as const
+const middle: Pressed = { busy: 32, answerRatio: 3, wholeRatio: 5 }
+const levels = { full: [{ busy: 16, answerRatio: 3, wholeRatio: 5 }, middle, { busy: 64, answerRatio: 5, wholeRatio: 5 }], quick: [middle] } as const
 const sizes = { full: { spanMs: 300_000, replicas: 150 }, quick: { spanMs: 60_000, replicas: 45 } } as const
 
 /** Parts of the span after which the leader's daemon is killed and the Pods are deleted. */
