@@ -54,6 +54,8 @@ export interface ControlPlaneShape {
   readonly replicas: number
   /** With one controller manager and one scheduler. */
   readonly controllers: boolean
+  /** Further flags of the API servers, such as feature gates. */
+  readonly flags?: readonly string[]
 }
 
 /** What survives the loss of a replica, as three peers do. */
@@ -70,7 +72,7 @@ export interface ControlPlane {
 }
 
 /** Throws before it starts anything if a program is missing. */
-export async function startControlPlane({ replicas, controllers }: ControlPlaneShape): Promise<ControlPlane> {
+export async function startControlPlane({ replicas, controllers, flags: moreFlags = [] }: ControlPlaneShape): Promise<ControlPlane> {
   const server = programOf('kube-apiserver')
   const loops = controllers ? loopPrograms.map(programOf) : []
   const etcd = await Etcd.start(replicas)
@@ -86,7 +88,7 @@ export async function startControlPlane({ replicas, controllers }: ControlPlaneS
     children.push(child)
     return child.pid ?? 0
   }
-  const servers = ports.map((port, at) => ({ host, port, pid: start(server, [...serverFlags, '--secure-port', String(port), '--etcd-servers', `http://${etcd.endpoints[at] ?? ''}`]) }))
+  const servers = ports.map((port, at) => ({ host, port, pid: start(server, [...serverFlags, ...moreFlags, '--secure-port', String(port), '--etcd-servers', `http://${etcd.endpoints[at] ?? ''}`]) }))
   for (const file of loops) start(file, ['--kubeconfig', 'kubeconfig', '--secure-port', '0'])
   const end = async (): Promise<void> => {
     await Promise.all(children.filter((child) => child.kill('SIGKILL')).map((child) => once(child, 'exit')))
