@@ -1,6 +1,7 @@
 // Collects what is wrong with an object, field by field, in the wording of the reference server. Values are printed as it
-// prints them: text in quotes, numbers bare, structs in its own notation where a client can see it.
-import { quantity } from '../objects/quantity.ts'
+// prints them: text in quotes, numbers bare, all else as JSON.
+import { isEqual } from '../objects/access.ts'
+import { formatQuantity, quantity } from '../objects/quantity.ts'
 import { findingsMost } from './limits.ts'
 import type { FieldError } from './types.ts'
 import type { Json } from '../objects/json.ts'
@@ -47,6 +48,11 @@ export class FieldErrors {
     this.#add('FieldValueInvalid', field, withMessage(`Invalid value: ${show(value)}`, message))
   }
 
+  /** The value is wrong, and too large or too secret to be shown. */
+  invalidUnshown(field: string, message: string): void {
+    this.#add('FieldValueInvalid', field, withMessage('Invalid value', message))
+  }
+
   /** The value is of another type than the schema of a custom resource says. */
   typeInvalid(field: string, value: Json, message: string): void {
     this.#add('FieldValueTypeInvalid', field, `Invalid value: ${show(value)}: ${message}`)
@@ -77,8 +83,18 @@ export class FieldErrors {
     this.#add('FieldValueTooLong', field, withMessage('Too long', message))
   }
 
+  /** The value has more bytes than it may. */
+  tooManyBytes(field: string, most: number): void {
+    this.tooLong(field, `may not be more than ${most} ${most === 1 ? 'byte' : 'bytes'}`)
+  }
+
   tooMany(field: string, count: number, most: number): void {
-    this.#add('FieldValueTooMany', field, `Too many: ${count}: must have at most ${most} items`)
+    this.#add('FieldValueTooMany', field, `Too many: ${count}: must have at most ${most} ${most === 1 ? 'item' : 'items'}`)
+  }
+
+  /** The value must be what it was. */
+  immutable(field: string, value: Json | undefined, old: Json | undefined, shown: Json | Verbatim | undefined = value): void {
+    if (!isEqual(value, old)) this.invalid(field, shown, 'field is immutable')
   }
 
   /** The number must not be negative. */
@@ -95,32 +111,42 @@ export class FieldErrors {
 
 const withMessage = (head: string, message: string): string => (message === '' ? head : `${head}: ${message}`)
 
+const isVerbatim = (value: Json | Verbatim): value is Verbatim =>
+  typeof value === 'object' && value !== null && 'verbatim' in value && typeof value.verbatim === 'string'
+
 function show(value: Json | Verbatim | undefined): string {
-  if (typeof value === 'object' && value !== null && 'verbatim' in value && typeof value.verbatim === 'string') return value.verbatim
-  return value === undefined || value === null ? 'null' : JSON.stringify(value)
+  if (value === undefined) return 'null'
+  if (isVerbatim(value)) return value.verbatim
+  return typeof value === 'string' ? goQuoted(value) : goJson(value)
 }
 
-/** `map[string]string{"a":"b"}`; `(nil)` when there is none. */
+const hex = (character: string, digits: number): string => (character.codePointAt(0) ?? 0).toString(16).padStart(digits, '0')
+const shortEscapes = new Map([['\u0007', 'a'], ['\b', 'b'], ['\f', 'f'], ['\n', 'n'], ['\r', 'r'], ['\t', 't'], ['\v', 'v'], ['"', '"'], ['\\', '\\']])
+
+function escaped(character: string): string {
+  const short = shortEscapes.get(character)
+  if (short !== undefined) return `\\${short}`
+  if (character < '\u0080') return `\\x${hex(character, 2)}`
+  return character.length === 1 ? `\\u${hex(character, 4)}` : `\\U${hex(character, 8)}`
+}
+
+/** Text in quotes, as Go's `%q` prints it: what cannot be seen is escaped. */
+export const goQuoted = (text: string): string => `"${text.replaceAll(/["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, escaped)}"`
+
+/** JSON as Go writes it, which escapes what is markup in HTML. Fields keep their order. */
+export const goJson = (value: Json): string => JSON.stringify(value).replaceAll(/[<>&\u2028\u2029]/g, (character) => `\\u${hex(character, 4)}`)
+
+/** A map with its keys in order; `null` when it is empty. */
 export function goStringMap(map: Json | undefined): string {
   const entries = typeof map === 'object' && map !== null ? Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)) : []
-  return entries.length === 0 ? 'map[string]string(nil)' : `map[string]string{${entries.map(([key, value]) => `${JSON.stringify(key)}:${JSON.stringify(value)}`).join(', ')}}`
+  return entries.length === 0 ? 'null' : `{${entries.map(([key, value]) => `${goJson(key)}:${goJson(value)}`).join(',')}}`
 }
 
-/** `[]string{"a", "b"}`; `(nil)` when there is none. */
-export const goStrings = (values: readonly string[]): string => (values.length === 0 ? '[]string(nil)' : `[]string{${values.map((value) => JSON.stringify(value)).join(', ')}}`)
+/** A list of texts; `null` when it is empty. */
+export const goStrings = (values: readonly string[]): string => (values.length === 0 ? 'null' : goJson(values))
 
-/** An int or a percentage. */
-export const goIntOrString = (value: Json | undefined): string =>
-  typeof value === 'string' ? `intstr.IntOrString{Type:1, IntVal:0, StrVal:${JSON.stringify(value)}}` : `intstr.IntOrString{Type:0, IntVal:${typeof value === 'number' ? value : 0}, StrVal:""}`
+/** An int or a percentage; 0 when it is missing. */
+export const goIntOrString = (value: Json | undefined): string => goJson(value ?? 0)
 
-/** A quantity as the reference prints its inside: `500m` is 5 with scale -1. It knows its text once that has been asked for. */
-export function goQuantity(text: string, isTextKnown = true): string {
-  const { nanos, format } = quantity(text)
-  let value = nanos
-  let scale = -9
-  while (value % 10n === 0n && scale < 0) {
-    value /= 10n
-    scale += 1
-  }
-  return `resource.Quantity{i:resource.int64Amount{value:${value}, scale:${scale}}, d:resource.infDecAmount{Dec:(*inf.Dec)(nil)}, s:${JSON.stringify(isTextKnown ? text : '')}, Format:"${format}"}`
-}
+/** A quantity in its canonical form, in quotes. */
+export const goQuantity = (text: string, _isTextKnown = true): string => goJson(formatQuantity(quantity(text)))

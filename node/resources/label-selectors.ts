@@ -1,7 +1,7 @@
 // Label selectors as objects: what is wrong with one, and how the reference prints it in its messages.
 import { objectIn, objectsIn, stringIn, stringsIn } from '../objects/access.ts'
 import { labelValueErrors, qualifiedName } from '../objects/names.ts'
-import { goStringMap, goStrings } from './field-errors.ts'
+import { goJson, goStringMap } from './field-errors.ts'
 import type { FieldErrors } from './field-errors.ts'
 import type { LabelSelector } from '../objects/generated/meta-v1.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
@@ -26,10 +26,13 @@ export function validateLabelSelector(errors: FieldErrors, selector: JsonOf<Labe
   }
 }
 
-/** A LabelSelector in the reference's own notation. */
+/** A LabelSelector as the reference prints it. */
 export function goSelector(selector: JsonOf<LabelSelector>): string {
-  const expressions = objectsIn(selector, 'matchExpressions').map((item) =>
-    `v1.LabelSelectorRequirement{Key:${JSON.stringify(stringIn(item, 'key'))}, Operator:${JSON.stringify(stringIn(item, 'operator'))}, Values:${goStrings(stringsIn(item, 'values'))}}`)
-  const list = expressions.length === 0 ? '[]v1.LabelSelectorRequirement(nil)' : `[]v1.LabelSelectorRequirement{${expressions.join(', ')}}`
-  return `v1.LabelSelector{MatchLabels:${goStringMap(selector.matchLabels)}, MatchExpressions:${list}}`
+  const labels = objectIn(selector, 'matchLabels')
+  const expressions = objectsIn(selector, 'matchExpressions')
+  const parts = [
+    ...(Object.keys(labels).length === 0 ? [] : [`"matchLabels":${goStringMap(labels)}`]),
+    ...(expressions.length === 0 ? [] : [`"matchExpressions":${goJson(expressions)}`]),
+  ]
+  return `{${parts.join(',')}}`
 }

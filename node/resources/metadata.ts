@@ -5,10 +5,10 @@ import { has, isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn, withFi
 import { metadataOf } from '../objects/encoding.ts'
 import { foregroundFinalizer, orphanFinalizer } from '../objects/finalizers.ts'
 import { labelValueErrors, maskTrailingDash, qualifiedName } from '../objects/names.ts'
-import { FieldErrors, goStrings, verbatim } from './field-errors.ts'
+import { type FieldErrors, goQuoted } from './field-errors.ts'
 import { annotationsMostBytes } from './limits.ts'
 import type { OwnerReference } from '../objects/generated/meta-v1.ts'
-import type { Json, JsonObject } from '../objects/json.ts'
+import type { JsonObject } from '../objects/json.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
 import type { StrategyContext } from './types.ts'
 
@@ -94,23 +94,14 @@ function validateOwners(errors: FieldErrors, owners: readonly JsonOf<OwnerRefere
     if (stringIn(owner, 'kind') === '') errors.invalid(`${path}.kind`, '', 'kind must not be empty')
     if (stringIn(owner, 'name') === '') errors.invalid(`${path}.name`, '', 'name must not be empty')
     if (stringIn(owner, 'uid') === '') errors.invalid(`${path}.uid`, '', 'uid must not be empty')
-    if (stringIn(owner, 'kind') === 'Event' && stringIn(owner, 'apiVersion') === 'v1') errors.invalid(path, verbatim(goOwner(owner)), '/v1, Kind=Event is disallowed from being an owner')
+    if (stringIn(owner, 'kind') === 'Event' && stringIn(owner, 'apiVersion') === 'v1') errors.invalid(path, owner, '/v1, Kind=Event is disallowed from being an owner')
   }
   const [first, second] = controllers
   if (first === undefined || second === undefined) return
-  const list = `[]v1.OwnerReference{${owners.map(goOwner).join(', ')}}`
-  errors.invalid(path, verbatim(list), `Only one reference can have Controller set to true. Found "true" in references for ${ownerName(first)} and ${ownerName(second)}`)
+  errors.invalid(path, owners, `Only one reference can have Controller set to true. Found "true" in references for ${ownerName(first)} and ${ownerName(second)}`)
 }
 
 const ownerName = (owner: JsonOf<OwnerReference>): string => `${stringIn(owner, 'kind')}/${stringIn(owner, 'name')}`
-
-function goOwner(owner: JsonOf<OwnerReference>): string {
-  const text = (name: keyof OwnerReference): string => JSON.stringify(stringIn(owner, name))
-  const flag = (name: keyof OwnerReference): string => `(*bool)(${has(owner, name) ? String(valueOf(owner, name)) : 'nil'})`
-  return `v1.OwnerReference{APIVersion:${text('apiVersion')}, Kind:${text('kind')}, Name:${text('name')}, UID:${text('uid')}, Controller:${flag('controller')}, BlockOwnerDeletion:${flag('blockOwnerDeletion')}}`
-}
-
-const valueOf = (owner: JsonOf<OwnerReference>, name: keyof OwnerReference): Json => owner[name] ?? null
 
 const standardFinalizers: readonly string[] = ['kubernetes', orphanFinalizer, foregroundFinalizer]
 
@@ -120,7 +111,7 @@ function validateFinalizers(errors: FieldErrors, finalizers: readonly string[], 
     else validateFinalizer(errors, finalizer, path, `${path}[${at}]`)
   }
   if (finalizers.includes(orphanFinalizer) && finalizers.includes(foregroundFinalizer)) {
-    errors.invalid(path, verbatim(`[${finalizers.join(' ')}]`), 'finalizer orphan and foregroundDeletion cannot be both set')
+    errors.invalid(path, finalizers, 'finalizer orphan and foregroundDeletion cannot be both set')
   }
 }
 
@@ -145,6 +136,6 @@ export function validateMetadataUpdate(errors: FieldErrors, object: JsonObject, 
   const known = new Set(stringsIn(before, 'finalizers'))
   const added = stringsIn(metadata, 'finalizers').filter((finalizer) => !known.has(finalizer))
   if (has(before, 'deletionTimestamp') && added.length > 0) {
-    errors.forbidden('metadata.finalizers', `no new finalizers can be added if the object is being deleted, found new finalizers ${goStrings(added)}`)
+    errors.forbidden('metadata.finalizers', `no new finalizers can be added if the object is being deleted, found new finalizers []string{${added.map(goQuoted).join(', ')}}`)
   }
 }
