@@ -70,6 +70,8 @@ export interface ResourceDefinition<T = unknown> extends ResourceNames {
   /** Clears what a client may not set, carries over what it may not change (status on the main resource, spec on status), bumps generation. */
   readonly prepare: (object: JsonOf<T>, old: JsonOf<T> | undefined, context: StrategyContext) => JsonObject
   readonly validate: (object: JsonOf<T>, old: JsonOf<T> | undefined, context: StrategyContext) => readonly FieldError[]
+  /** Present if `validate` is not loaded yet (late-checks.ts): the same kind, with its checks. */
+  readonly loadChecked?: () => Promise<ResourceDefinition>
   /** Warnings for the client, e.g. of deprecated fields. */
   readonly warnings?: (object: JsonOf<T>, old: JsonOf<T> | undefined) => readonly string[]
   /** An update makes the object where there is none. */
