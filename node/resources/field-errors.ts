@@ -139,7 +139,7 @@ export const goJson = (value: Json): string => JSON.stringify(value).replaceAll(
 /** A map with its keys in order; `null` when it is empty. */
 export function goStringMap(map: Json | undefined): string {
   const entries = typeof map === 'object' && map !== null ? Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)) : []
-  return entries.length === 0 ? 'null' : `{${entries.map(([key, value]) => `${goJson(key)}:${goJson(value)}`).join(',')}}`
+  return entries.length === 0 ? 'null' : `{${entries.map(([key, value]) => `${goJson(key)}:${goJson(value ?? null)}`).join(',')}}`
 }
 
 /** A list of texts; `null` when it is empty. */
