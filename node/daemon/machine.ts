@@ -136,6 +136,7 @@ export async function runMachine({ clock, logger, metrics, random, store, peer, 
       criEndpoint: options.criEndpoint, ctrPath: 'ctr', port: options.kubeletPort, listenAddress: undefined,
       certificates: kubeletCertificates(peer.identity), rootless: options.rootless, cgroupParent: options.cgroupRoot,
       clusterDomain, clusterDns: [dnsAddress], version, capacity: {}, allowedUnsafeSysctls: options.allowedUnsafeSysctls,
+      maxRestartDelaySeconds: options.maxRestartDelaySeconds,
     },
   )
   await run(kubelet)

@@ -9,9 +9,7 @@ export function backOffMs(failures: number, firstMs: number, mostMs: number): nu
 }
 
 /** The wait before a container starts again after so many quick crashes. Kubernetes starts it at once after the first. */
-export const restartDelayMs = (crashes: number): number => backOffMs(crashes, restartBackOffFirstMs, restartBackOffMostMs)
+export const restartDelayMs = (crashes: number, mostMs = restartBackOffMostMs): number => backOffMs(crashes, restartBackOffFirstMs, mostMs)
 
-/** How many quick crashes in a row there are once `ended` is replaced. */
-export function crashesAfter(crashes: number, ended: RuntimeContainerStatus): number {
-  return ended.finishedMs - ended.startedMs >= restartBackOffResetMs ? 0 : crashes + 1
-}
+/** Whether it ran so long that the crashes before it are forgotten. One that could not be started has no time of start. */
+export const ranLong = ({ startedMs, finishedMs }: RuntimeContainerStatus): boolean => startedMs > 0 && finishedMs - startedMs >= restartBackOffResetMs

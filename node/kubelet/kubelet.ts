@@ -1,7 +1,7 @@
 // The kubelet: runs the Pods that are bound to this peer. It follows them in the local copy of the state, gives each a
 // worker, watches the runtime, keeps the Node and its lease, and serves logs and streams. Pods outlive it: a new daemon
 // finds them in the runtime and goes on. It never acts on a state older than one it has already seen.
-import { mkdir, readFile, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
@@ -29,7 +29,8 @@ import { Images } from './images/images.ts'
 import { ImageRemoval } from './images/removal.ts'
 import { credentialFiles, readNodeCredentials } from './images/node-credentials.ts'
 import { leadToFolders, ownFolder, sharedFolder } from './known-folders.ts'
-import { firstRulesMs, logCheckMs } from './limits.ts'
+import { Leftovers } from './leftovers.ts'
+import { logCheckMs } from './limits.ts'
 import { LogLinks } from './logs/links.ts'
 import type { RuntimeContainer } from './runtime/types.ts'
 import { rotateLogs } from './logs/rotation.ts'
@@ -37,7 +38,7 @@ import { readMachine, readUse } from './machine.ts'
 import type { Machine } from './machine.ts'
 import { NodeAgent } from './node/agent.ts'
 import { newNode } from './node/node-status.ts'
-import { removeOrphan } from './orphans.ts'
+import { ObservedVersion } from './observed-version.ts'
 import { PodCgroups } from './pod-cgroups.ts'
 import { Admitter } from './pod/admitter.ts'
 import { Starter } from './pod/starter.ts'
@@ -45,7 +46,6 @@ import { identityOf, specOf } from './view.ts'
 import { PluginWatcher } from './plugins/plugin-watcher.ts'
 import { PodWorker } from './pod/worker.ts'
 import { cgroupSeconds, podsRunning } from './metrics.ts'
-import { oneByOne } from './one-by-one.ts'
 import { probeMetricsText } from './probes/metrics-text.ts'
 import { Relist } from './relist.ts'
 import { readResolver } from './resolver.ts'
@@ -74,7 +74,6 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
 
 const isNodeReady = (node: Node): boolean => node.status?.conditions?.find((condition) => condition.type === 'Ready')?.status === 'True'
 
-const versionFile = 'observed-version'
 const retryMs = 1_000
 
 class NodeKubelet implements Kubelet {
@@ -105,7 +104,7 @@ class NodeKubelet implements Kubelet {
   /** Sandboxes that want an address are made one by one: the wish is for the next one. */
   readonly #wishes = new Slots(1)
   readonly #workers = new Map<string, PodWorker>()
-  readonly #orphans = new Set<string>()
+  readonly #leftovers: Leftovers
   readonly #guard: UniqueGuard
   readonly #admitter: Admitter
   #starter: Starter | undefined
@@ -114,8 +113,7 @@ class NodeKubelet implements Kubelet {
   readonly #deviceRegistration: DeviceRegistration
   readonly #podResources: PodResources
   #machine: Machine | undefined
-  #observedVersion = 0
-  #savedVersion = 0
+  readonly #version: ObservedVersion
   #timer: Timer | undefined
   #stopped = true
   #dismissed = false
@@ -130,6 +128,7 @@ class NodeKubelet implements Kubelet {
     this.#authority = options.certificates?.ca
     this.#starts = new StartPace(deps.clock, availableParallelism())
     this.#client = createClient(deps.transport)
+    this.#version = new ObservedVersion(options.dataDirectory)
     this.#recorder = createEventRecorder({ ...deps, client: this.#client, isInBurst: () => this.#starts.isCrowded }, 'kubelet', options.nodeName)
     this.#images = new Images({ ...deps, onAdded: () => this.#imageAdded(), isDiskShort: () => this.#imageRemoval.isShort }, { ...options, endpoint: options.criEndpoint })
     this.#imageRemoval = new ImageRemoval({
@@ -171,6 +170,10 @@ class NodeKubelet implements Kubelet {
       ...deps, client: this.#client, recorder: this.#recorder, node: () => this.#node.cache.get(options.nodeName), pods: () => this.#pods.cache.list(),
       devices: this.#devices, unregistered: () => newNode(options, required(this.#machine, 'the machine'), {}),
     }, options)
+    this.#leftovers = new Leftovers({
+      ...deps, volumes: this.#volumes, devices: this.#devices, guard: this.#guard,
+      hasWorker: (uid) => this.#workers.has(uid), removeCgroups: (uid) => this.#removeCgroups(uid),
+    }, options)
     this.#cgroups = new PodCgroups(deps.runtime, options.rootless ? undefined : options.cgroupParent)
     this.#weights = new CpuWeights({ ...deps, pods: () => this.#pods.cache.list(), isMade: (uid) => this.#relist.has(uid), set: (group, shares) => this.#timed('update', this.#cgroups.weigh(group, shares)) })
     this.#logLinks = new LogLinks({ ...deps, containers: () => this.#relist.containers }, options)
@@ -206,7 +209,7 @@ class NodeKubelet implements Kubelet {
     recordFigures({ ...this.#deps, pods: () => this.#pods.cache.list(), readyVolumes: () => this.#volumes.ready().list(), roomOf: (volume) => this.#rooms.of(volume), certificate: () => this.#certificate }, this.#options.nodeName)
     await this.#server.start()
     this.#agent.start(this.#machine, this.#server.port())
-    await this.#readObservedVersion()
+    await this.#version.read()
     this.#pods.onChange((change) => this.#podChanged(change))
     // Others write Unknown while this peer seems dead: it says at once that it is not.
     this.#node.onChange(({ object }) => {
@@ -229,7 +232,7 @@ class NodeKubelet implements Kubelet {
     await Promise.all([this.#guard.stop(), ...[...this.#workers.values()].map((worker) => worker.stop())])
     this.#devices.stop()
     this.#workers.clear()
-    await this.#tidy('the observed version', () => this.#saveObservedVersion())
+    await this.#tidy('the observed version', () => this.#version.save())
   }
 
   get images(): Images {
@@ -294,10 +297,10 @@ class NodeKubelet implements Kubelet {
 
   /** Waits until the local copy is at least as new as what was seen before a restart, then follows it. */
   #beginWhenFresh(): void {
-    const query = { resourceVersion: String(this.#savedVersion), resourceVersionMatch: 'NotOlderThan', limit: '1' }
-    const fresh = this.#savedVersion === 0 ? Promise.resolve() : this.#deps.transport.send({ method: 'GET', path: '/api/v1/pods', query: { ...query, fieldSelector: `spec.nodeName=${this.#options.nodeName}` } })
+    const query = { resourceVersion: String(this.#version.saved), resourceVersionMatch: 'NotOlderThan', limit: '1' }
+    const fresh = this.#version.saved === 0 ? Promise.resolve() : this.#deps.transport.send({ method: 'GET', path: '/api/v1/pods', query: { ...query, fieldSelector: `spec.nodeName=${this.#options.nodeName}` } })
     fresh.then(() => this.#begin(), (error: unknown) => {
-      this.#deps.logger.info('the kubelet waits for the local copy of the state', { version: this.#savedVersion, error })
+      this.#deps.logger.info('the kubelet waits for the local copy of the state', { version: this.#version.saved, error })
       if (!this.#stopped) this.#timer = this.#deps.clock.after(retryMs, () => this.#beginWhenFresh())
     })
   }
@@ -317,7 +320,7 @@ class NodeKubelet implements Kubelet {
   #podChanged(change: Change<Pod>): void {
     const { object } = change
     if (specOf(object).nodeName !== this.#options.nodeName) return
-    this.#observedVersion = Math.max(this.#observedVersion, versionOf(object))
+    this.#version.observe(versionOf(object))
     const { uid } = identityOf(object)
     const worker = this.#workers.get(uid)
     if (change.kind === 'deleted') {
@@ -342,6 +345,7 @@ class NodeKubelet implements Kubelet {
       devices: this.#devices,
       guard: this.#guard,
       admitter: this.#admitter,
+      longestBackOffMs: this.#options.maxRestartDelaySeconds * 1000,
       hostAddresses: () => this.#options.addresses,
       startSlot: (run, addresses) => (addresses.length === 0 ? this.#starts.sandbox(run) : this.#wishes.run(() => this.#starts.sandbox(() => {
         for (const address of addresses) this.#deps.preferAddress?.(address)
@@ -401,7 +405,7 @@ class NodeKubelet implements Kubelet {
       this.#logLinks.changed()
     }
     for (const uid of changed) this.#workers.get(uid)?.listed(this.#relist.summaryOf(uid))
-    for (const uid of all) if (!this.#workers.has(uid) && !this.#orphans.has(uid)) this.#removeOrphan(uid)
+    this.#leftovers.listed(all)
   }
 
   #isFenced(): boolean {
@@ -419,36 +423,13 @@ class NodeKubelet implements Kubelet {
       .finally(() => { this.#lifting = false })
   }
 
-  /** Something runs whose Pod the API no longer has: it was deleted while this daemon was away. */
-  #removeOrphan(uid: string): void {
-    this.#orphans.add(uid)
-    this.#deps.logger.info('a Pod that is gone from the API still runs here and is ended', { uid })
-    // The rules of the daemon's last life may still lead to it; to replace what must be unique, nobody may wait for them.
-    const isOut = this.#guard.known().includes(uid) ? Promise.resolve() : this.#deps.rulesInForce(firstRulesMs)
-    isOut.then(() => removeOrphan(this.#deps.runtime, uid))
-      .then(() => this.#volumes.tearDown(uid))
-      .then(() => this.#devices.free(uid))
-      .then(() => this.#removeLogs(uid))
-      .then(() => this.#removeCgroups(uid))
-      .then(() => this.#guard.forget(uid))
-      .catch((error: unknown) => this.#deps.logger.warn('what is left of a Pod could not be removed yet', { uid, error }))
-      .finally(() => this.#orphans.delete(uid))
-  }
-
-  /** The log folders of others may lie beside ours: only the one with this uid goes. */
-  async #removeLogs(uid: string): Promise<void> {
-    for (const entry of await readdir(this.#options.podLogDirectory)) {
-      if (entry.endsWith(`_${uid}`)) await rm(join(this.#options.podLogDirectory, entry), { recursive: true, force: true })
-    }
-  }
-
   /** What makes room comes first: on a full disk that which writes must fail. */
   async #housekeep(): Promise<void> {
     await this.#tidy('unused images', () => this.#imageRemoval.look())
     await this.#tidy('what Pods write', () => this.#evictor.look())
-    await this.#tidy('folders of Pods that are gone', () => this.#removeLeftFolders())
+    await this.#tidy('folders of Pods that are gone', () => this.#leftovers.removeFolders())
     if (!this.#relist.isEmpty) await this.#tidy('logs', () => rotateLogs(this.#options.podLogDirectory, this.#deps.runtime))
-    await this.#tidy('the observed version', () => this.#saveObservedVersion())
+    await this.#tidy('the observed version', () => this.#version.save())
     if (!this.#stopped) this.#timer = afterAbout(this.#deps.clock, logCheckMs, () => void this.#housekeep())
   }
 
@@ -466,33 +447,5 @@ class NodeKubelet implements Kubelet {
     const node = this.#node.cache.get(this.#options.nodeName)
     if (node !== undefined) this.#recorder.event(referenceTo(nodes, node), 'Warning', reason, message)
     return node !== undefined
-  }
-
-  async #removeLeftFolders(): Promise<void> {
-    const roots = [join(this.#options.dataDirectory, 'pods'), this.#options.volatileDirectory]
-    const found = new Set((await Promise.all(roots.map((root) => readdir(root)))).flat())
-    if ([...found, ...this.#guard.known(), ...this.#devices.holders()].every((uid) => this.#workers.has(uid))) return
-    // What still runs of a Pod that is gone may only be found in a moment: until it has ended it needs all that it has.
-    const inRuntime = new Set((await this.#deps.runtime.listSandboxes()).map(({ podUid }) => podUid))
-    const isLeft = (uid: string): boolean => !this.#workers.has(uid) && !this.#orphans.has(uid) && !inRuntime.has(uid)
-    for (const uid of this.#guard.known()) if (isLeft(uid)) this.#guard.forget(uid)
-    for (const uid of this.#devices.holders()) if (isLeft(uid)) this.#devices.free(uid)
-    await oneByOne(found, async (uid) => {
-      if (isLeft(uid)) await this.#volumes.tearDown(uid)
-    })
-  }
-
-  async #readObservedVersion(): Promise<void> {
-    const text = await readFile(join(this.#options.dataDirectory, versionFile), 'utf8').catch(ifMissing(''))
-    this.#savedVersion = /^\d+$/.test(text.trim()) ? Number(text) : 0
-    this.#observedVersion = this.#savedVersion
-  }
-
-  async #saveObservedVersion(): Promise<void> {
-    if (this.#observedVersion === this.#savedVersion) return
-    const path = join(this.#options.dataDirectory, versionFile)
-    await writeFile(`${path}.new`, String(this.#observedVersion))
-    await rename(`${path}.new`, path)
-    this.#savedVersion = this.#observedVersion
   }
 }

@@ -109,6 +109,8 @@ export interface KubeletOptions {
   readonly version: string
   /** Sysctls that Pods may set besides the safe ones; those that end with `*` stand for all that begin so. */
   readonly allowedUnsafeSysctls: readonly string[]
+  /** The longest wait before a crashed container starts again. */
+  readonly maxRestartDelaySeconds: number
   /** Amounts that stand in for what the machine says; for several peers on one machine. */
   readonly capacity: { readonly [name: string]: string }
 }

@@ -48,6 +48,8 @@ export interface PodView {
   readonly waiting: ReadonlyMap<string, Waiting>
   /** By container name: how many quick crashes in a row. */
   readonly crashes: ReadonlyMap<string, number>
+  /** The longest wait before a crashed container starts again, if it is not that of Kubernetes. */
+  readonly longestBackOffMs?: number | undefined
   /** By id: containers that were stopped to be started again, however they ended. */
   readonly restarts: ReadonlySet<string>
   readonly nowMs: number

@@ -134,8 +134,9 @@ export class FakeRuntime implements Runtime {
 
   async startContainer(id: string): Promise<void> {
     const container = this.#container('StartContainer', id)
-    // What could not be started has ended, as containerd has it.
-    if (this.failures.has('startContainer')) this.#end({ ...container, startedMs: this.#clock.wallMs() }, 128)
+    // What could not be started has ended, as containerd has it: without a time of start.
+    const message = this.failures.get('startContainer')
+    if (message !== undefined) this.containers.set(id, { ...container, state: 'exited', exitCode: 128, finishedMs: this.#clock.wallMs(), reason: 'StartError', message })
     this.#call('startContainer', container.name)
     this.containers.set(id, { ...container, state: 'running', startedMs: this.#clock.wallMs() })
   }

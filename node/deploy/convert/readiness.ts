@@ -3,6 +3,7 @@
 import type { Container } from '../../objects/generated/core-v1.ts'
 import type { Healthcheck, Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'
+import { literal } from './environment.ts'
 import { mentionedPort } from './mentions.ts'
 import type { Exposure } from './network/exposure.ts'
 
@@ -20,7 +21,15 @@ export function startSecondsOf({ healthcheck }: Service): number {
   return wholeSeconds(healthcheck.startPeriodSeconds + healthcheck.retries * healthcheck.intervalSeconds)
 }
 
-function probesByHealthcheck({ command, intervalSeconds, timeoutSeconds, retries, startIntervalSeconds }: Healthcheck): Probes {
+/** A word of a probe's command that stays as it is. What the kubelet would not touch, such as `$(hostname)`, is left readable. */
+function probeWord(word: string, variables: readonly string[]): string {
+  const isExpanded = word.includes('$$') || variables.some((name) => word.includes(`$(${name})`))
+  return isExpanded ? literal(word) : word
+}
+
+function probesByHealthcheck(healthcheck: Healthcheck, variables: readonly string[]): Probes {
+  const { intervalSeconds, timeoutSeconds, retries, startIntervalSeconds } = healthcheck
+  const command = healthcheck.command.map((word) => probeWord(word, variables))
   const attempt = { exec: { command }, timeoutSeconds: wholeSeconds(timeoutSeconds) }
   const readinessProbe = { ...attempt, periodSeconds: wholeSeconds(intervalSeconds), failureThreshold: retries }
   if (startIntervalSeconds === undefined) return { readinessProbe }
@@ -28,8 +37,9 @@ function probesByHealthcheck({ command, intervalSeconds, timeoutSeconds, retries
 }
 
 /** The probes of a service that keeps running. */
-export function probesOf(service: Service, exposure: Exposure, { project, findings }: Converting): Probes {
-  if (service.healthcheck !== undefined) return probesByHealthcheck(service.healthcheck)
+export function probesOf(service: Service, exposure: Exposure, { project, findings, options }: Converting): Probes {
+  const variables = [...service.environment.map(({ name }) => name), ...Object.keys(options.environment ?? {})]
+  if (service.healthcheck !== undefined) return probesByHealthcheck(service.healthcheck, variables)
   const listed = exposure.known.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target)
   // Of several, the one for plain HTTP is the likeliest to be in use: 443 often waits for a certificate, and 9229 for a debugger.
   const likeliest = listed.includes(80) ? 80 : listed[0] ?? mentionedPort(service, project)

@@ -1,11 +1,11 @@
 // What to do next for one Pod: a function of its spec and of what the runtime has (Kubernetes documentation, Pod
 // Lifecycle; KEP-753 for sidecars). It decides and does nothing; the worker carries its actions out in order and asks again.
-import { evictionGraceSeconds, restartBackOffResetMs } from '../limits.ts'
-import { restartDelayMs } from '../back-off.ts'
+import { evictionGraceSeconds } from '../limits.ts'
+import { ranLong, restartDelayMs } from '../back-off.ts'
 import { containersOf, newestContainer, nothingRuns, readySandbox, specOf } from '../view.ts'
 import type { NamedContainer, PodView, Waiting } from '../view.ts'
 import type { RuntimeContainerStatus } from '../runtime/types.ts'
-import { specImageAnnotation } from '../spec/configs.ts'
+import { isMadeOfOther, specImageAnnotation } from '../spec/container-notes.ts'
 
 export type PodAction =
   /** Stop what is left of the sandbox and everything in it. */
@@ -13,7 +13,7 @@ export type PodAction =
   /** End what still runs of a Pod that has come to its end, within its grace period, and then its sandboxes. */
   | { readonly kind: 'endPod'; readonly graceSeconds: number | undefined }
   | { readonly kind: 'createSandbox'; readonly attempt: number }
-  | { readonly kind: 'startContainer'; readonly target: NamedContainer; readonly attempt: number; readonly replaces: RuntimeContainerStatus | undefined }
+  | { readonly kind: 'startContainer'; readonly target: NamedContainer; readonly attempt: number }
   /** End one container. With `restarts` it starts again even if it ends with success. */
   | { readonly kind: 'stopContainer'; readonly target: NamedContainer; readonly id: string; readonly restarts: boolean; readonly reason: string; readonly message: string }
 
@@ -207,13 +207,12 @@ class Planner {
       return
     }
     const newest = newestContainer(this.#view, name)
-    this.#actions.push({ kind: 'startContainer', target, attempt: newest === undefined ? 0 : newest.attempt + 1, replaces: ended })
+    this.#actions.push({ kind: 'startContainer', target, attempt: newest === undefined ? 0 : newest.attempt + 1 })
   }
 
-  /** A container that ran long enough starts at once, as does one of another image: the crashes are forgotten. */
-  #delayMs({ container: { name, image } }: NamedContainer, ended: RuntimeContainerStatus): number {
-    const isOther = (ended.annotations[specImageAnnotation] ?? image) !== image
-    return isOther || ended.finishedMs - ended.startedMs >= restartBackOffResetMs ? 0 : restartDelayMs(this.#view.crashes.get(name) ?? 0)
+  /** A container that ran long enough starts at once, as does one of another image or size: the crashes are forgotten. */
+  #delayMs({ container }: NamedContainer, ended: RuntimeContainerStatus): number {
+    return isMadeOfOther(ended.annotations, container) || ranLong(ended) ? 0 : delayOf(this.#view, container.name)
   }
 
   #wake(atMs: number): void {
@@ -221,8 +220,10 @@ class Planner {
   }
 }
 
+const delayOf = (view: PodView, name: string): number => restartDelayMs(view.crashes.get(name) ?? 0, view.longestBackOffMs)
+
 function crashLoop(view: PodView, name: string): Waiting {
-  const delaySeconds = restartDelayMs(view.crashes.get(name) ?? 0) / 1000
+  const delaySeconds = delayOf(view, name) / 1000
   const minutes = Math.floor(delaySeconds / 60)
   const text = minutes === 0 ? `${delaySeconds}s` : `${minutes}m${delaySeconds % 60}s`
   const { name: podName, namespace, uid } = view.pod.metadata

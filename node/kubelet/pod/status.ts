@@ -38,7 +38,9 @@ export function terminatedState(ended: RuntimeContainerStatus, message: string |
 
 function stateOf(view: PodView, context: StatusContext, target: NamedContainer, newest: RuntimeContainerStatus | undefined): ContainerState {
   const { name } = target.container
-  const waiting = context.plan.waiting.get(name) ?? view.waiting.get(name)
+  const isToStart = context.plan.actions.some((action) => action.kind === 'startContainer' && action.target.container.name === name)
+  // What the last start met says nothing of a container that has ended for good.
+  const waiting = context.plan.waiting.get(name) ?? (isToStart || newest?.state !== 'exited' ? view.waiting.get(name) : undefined)
   const hasInit = (specOf(view.pod).initContainers ?? []).length > 0
   const creating = hasInit && !context.plan.initialized ? 'PodInitializing' : 'ContainerCreating'
   if (newest?.state === 'running') return { running: { startedAt: timestamp(newest.startedMs) } }

@@ -18,13 +18,15 @@ import { runtimeError, volumeFailed } from '../errors.ts'
 import { resyncMs, syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
 import { evictions } from '../metrics.ts'
 import { probeAttempt } from '../probes/handlers.ts'
+import { probedContainers } from '../probes/probed.ts'
 import { Prober } from '../probes/prober.ts'
 import type { UniqueGuard } from '../unique/guard.ts'
 import type { Volumes } from '../volumes/volumes.ts'
 import type { Devices } from '../devices/devices.ts'
-import { backOffMs, crashesAfter } from '../back-off.ts'
+import { backOffMs } from '../back-off.ts'
 import type { Admitter } from './admitter.ts'
 import { Attempts, sandboxStep } from './attempts.ts'
+import { Crashes } from './crashes.ts'
 import { Ending, endOf, withoutNetwork } from './ending.ts'
 import type { EndingDeps } from './ending.ts'
 import { Observer } from './observe.ts'
@@ -37,7 +39,7 @@ import { StatusWriter } from './status-writer.ts'
 import { podStatus } from './status.ts'
 import { terminationMessage } from './termination-message.ts'
 import { PodTimes } from './times.ts'
-import { containersOf, identityOf, readySandbox, runtimeSummary, specOf } from '../view.ts'
+import { identityOf, newestContainer, readySandbox, runtimeSummary, specOf } from '../view.ts'
 import type { Eviction, PodView } from '../view.ts'
 
 export interface WorkerDeps extends EndingDeps {
@@ -56,6 +58,7 @@ export interface WorkerDeps extends EndingDeps {
   readonly guard: Pick<UniqueGuard, 'held' | 'claim'>
   /** Whether the Pod network is there; Pods in the host's network do not wait for it. */
   readonly networkReady: () => boolean
+  readonly longestBackOffMs: number
   /** The Pod has ended and nothing of it is left. */
   readonly onGone: (podUid: string) => void
 }
@@ -70,7 +73,7 @@ export class PodWorker {
   readonly #attempts: Attempts
   readonly #times: PodTimes
   readonly #remains: Remains
-  readonly #crashes = new Map<string, number>()
+  readonly #crashes = new Crashes()
   readonly #messages = new Map<string, string>()
   readonly #restarts = new Set<string>()
   #pod: Pod
@@ -275,29 +278,18 @@ export class PodWorker {
     const found = await this.#observer.observe()
     const observed = { ...found, containers: [...found.containers, ...this.#remains.removedContainers()].map((each) => passedOver(this.#pod, each)) }
     for (const each of observed.containers) {
-      // After a restart of the daemon the count of restarts stands in for the crashes that it has forgotten.
-      if (!this.#crashes.has(each.name)) this.#crashes.set(each.name, each.attempt)
       if (each.state === 'exited' && !this.#messages.has(each.id)) this.#messages.set(each.id, await terminationMessage(this.#pod, each))
     }
     for (const known of [this.#messages, this.#restarts]) {
       for (const id of known.keys()) if (!observed.containers.some((each) => each.id === id)) known.delete(id)
     }
-    this.#followProbes(observed.containers, observed.sandboxes[0]?.id)
+    this.#prober.follow(probedContainers(this.#pod, observed.containers, observed.sandboxes[0]?.id))
     this.#view = {
       pod: this.#pod, ...observed,
-      evicted: this.#evicted, health: this.#prober.health(), waiting: this.#attempts.waiting, crashes: this.#crashes, restarts: this.#restarts, nowMs: this.#deps.clock.wallMs(),
+      evicted: this.#evicted, health: this.#prober.health(), waiting: this.#attempts.waiting, restarts: this.#restarts, nowMs: this.#deps.clock.wallMs(),
+      crashes: this.#crashes.count(observed.containers), longestBackOffMs: this.#deps.longestBackOffMs,
     }
     return this.#view
-  }
-
-  #followProbes(containers: PodView['containers'], sandboxId: string | undefined): void {
-    const byName = new Map(containersOf(this.#pod).map((each) => [each.container.name, each.container]))
-    const running = new Map<string, { readonly container: NonNullable<ReturnType<typeof byName.get>>; readonly startedMs: number }>()
-    for (const each of containers) {
-      const container = byName.get(each.name)
-      if (container !== undefined && each.state === 'running' && each.sandboxId === sandboxId) running.set(each.id, { container, startedMs: each.startedMs })
-    }
-    this.#prober.follow(running)
   }
 
   /** What probes find does not wait for a pass that may be ending a container for as long as its grace period. */
@@ -405,13 +397,15 @@ export class PodWorker {
     const refused = await this.#deps.guard.claim(this.#pod, (newer) => this.update(newer))
     const failure = refused !== undefined ? { waiting: refused, retryAtMs: this.#deps.clock.bootMs() + syncBackOffFirstMs } : await this.#deps.starter.startContainer(view, sandbox.id, sandbox.attempt, action, this.#noStarts.signal)
     if (failure === undefined) {
-      if (action.replaces?.state === 'exited') this.#crashes.set(name, crashesAfter(this.#crashes.get(name) ?? 0, action.replaces))
-      else if (action.replaces === undefined) this.#crashes.set(name, 0)
       this.#attempts.succeeded(name)
       return true
     }
     this.#attempts.failed(name, failure.waiting, failure.retryAtMs)
-    this.#report(await this.#look(), planPod({ ...view, waiting: this.#attempts.waiting }))
+    const after = await this.#look()
+    const made = newestContainer(after, name)
+    // One that could not start has ended, like one that crashes: what follows from that is planned anew.
+    if (made?.state === 'exited' && made.attempt === action.attempt) return true
+    this.#report(after, planPod({ ...view, waiting: this.#attempts.waiting }))
     return false
   }
 

@@ -18,6 +18,16 @@ export interface ProberDeps {
   readonly onFailure: (kind: ProbeKind, container: Container, result: AttemptResult) => void
 }
 
+/** A container that runs. */
+export interface Probed {
+  readonly container: Container
+  /** By the wall clock. */
+  readonly startedMs: number
+  /** What its probes had found before this daemon: it stands until they find otherwise, so that a restart takes no Pod out of service. */
+  readonly hasStarted?: boolean
+  readonly wasReady?: boolean
+}
+
 /** How often a probe of a container came out so. */
 export interface ProbeCount {
   readonly container: string
@@ -55,19 +65,20 @@ export class Prober {
     this.#deps = deps
   }
 
-  /** These containers run now, by id; probes of others end. `startedMs` is by the wall clock. */
-  follow(containers: ReadonlyMap<string, { readonly container: Container; readonly startedMs: number }>): void {
+  /** These containers run now, by id; probes of others end. */
+  follow(containers: ReadonlyMap<string, Probed>): void {
     for (const [id, running] of this.#running) {
       if (containers.has(id)) continue
       running.stopped = true
       for (const timer of running.timers.values()) timer.cancel()
       this.#running.delete(id)
     }
-    for (const [id, { container, startedMs }] of containers) {
+    for (const [id, { container, startedMs, hasStarted = false, wasReady = false }] of containers) {
       if (this.#stopped || this.#running.has(id)) continue
       const running: Running = { container, startedMs, tallies: new Map(), timers: new Map(), failure: undefined, eagerMs: firstEagerMs, stopped: false }
+      const passing = { startup: hasStarted, readiness: wasReady, liveness: true }
       for (const kind of ['startup', 'readiness', 'liveness'] as const) {
-        if (probeOf(container, kind) !== undefined) running.tallies.set(kind, freshTally(kind))
+        if (probeOf(container, kind) !== undefined) running.tallies.set(kind, { ...freshTally(kind), passing: passing[kind] })
       }
       this.#running.set(id, running)
       this.#begin(id, running)

@@ -3,6 +3,7 @@
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
 import type { ContainerConfig, ContainerResources, Labels, RuntimeDevice, RuntimeImage, RuntimeMount, SandboxConfig } from '../runtime/types.ts'
 import type { DeviceParts } from '../devices/fitting-out.ts'
+import { specNotes } from './container-notes.ts'
 import { podHostname, resolverConfig } from './dns.ts'
 import type { DnsContext } from './dns.ts'
 import { expand } from './expansion.ts'
@@ -16,8 +17,6 @@ export const podNameLabel = 'io.kubernetes.pod.name'
 export const podNamespaceLabel = 'io.kubernetes.pod.namespace'
 export const containerNameLabel = 'io.kubernetes.container.name'
 export const restartCountAnnotation = 'io.kubernetes.container.restartCount'
-/** The image that a container was made from, kept on it so that a changed spec is noticed. */
-export const specImageAnnotation = 'shoal.dev/spec-image'
 /** Where the container's termination message lies on this machine. */
 export const terminationFileAnnotation = 'shoal.dev/termination-file'
 
@@ -109,7 +108,7 @@ export function containerConfig(pod: Pod, container: Container, context: Contain
     annotations: {
       ...context.fitted?.annotations,
       [restartCountAnnotation]: String(context.attempt),
-      [specImageAnnotation]: container.image ?? '',
+      ...specNotes(container),
       [terminationFileAnnotation]: context.terminationFile,
       ...recursiveMountsNote(context.mounts),
     },

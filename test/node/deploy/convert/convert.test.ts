@@ -51,6 +51,11 @@ describe('deploy / convert', () => {
     match(web('command: a && b').warnings.join(), /services.web.command: ends before "&"/)
   })
 
+  it('keeps the kubelet from expanding the command of a healthcheck', () => {
+    const { readinessProbe } = web('environment: { date: x }, healthcheck: { test: [CMD, "kill -0 $$$$", "$$(date)", "$$(hostname)"] }').container('web')
+    deepEqual(readinessProbe?.exec?.command, ['kill -0 $$$', '$$(date)', '$(hostname)'])
+  })
+
   it('makes readiness of a healthcheck, and nothing that restarts', () => {
     const { readinessProbe, livenessProbe, startupProbe } = web('healthcheck: { test: check, interval: 1500ms, retries: 7 }').container('web')
     deepEqual(readinessProbe, { exec: { command: ['/bin/sh', '-c', 'check'] }, timeoutSeconds: 30, periodSeconds: 2, failureThreshold: 7 })

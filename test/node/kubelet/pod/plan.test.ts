@@ -3,7 +3,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import fc from 'fast-check'
 import { planPod } from '../../../../node/kubelet/pod/plan.ts'
-import { specImageAnnotation } from '../../../../node/kubelet/spec/configs.ts'
+import { specImageAnnotation } from '../../../../node/kubelet/spec/container-notes.ts'
 import type { PodView } from '../../../../node/kubelet/view.ts'
 import { ended, makeContainer, makePod, makeSandbox, makeView, named, nowMs } from '../../../support/pod-fixtures.ts'
 

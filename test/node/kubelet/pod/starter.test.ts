@@ -56,7 +56,7 @@ describe('kubelet / pod / starter', () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
   const start = (container: Container, volumes: readonly Volume[] = []): Promise<StartFailure | undefined> => starter.startContainer(
     makeView({ pod: makePod({ containers: [container], volumes }), sandboxes: [makeSandbox()], containers: [...runtime.containers.values()] }), 's0', 0,
-    { kind: 'startContainer', target: { kind: 'app', container }, attempt: 2, replaces: undefined }, new AbortController().signal)
+    { kind: 'startContainer', target: { kind: 'app', container }, attempt: 2 }, new AbortController().signal)
 
   it('starts it with hosts file, termination message and limits, and tells so', async () => {
     equal(await start(named('main', { resources: { limits: { memory: '1Mi' } } })), undefined)
@@ -101,7 +101,7 @@ describe('kubelet / pod / starter', () => {
   it('removes what is in the way, and keeps the last end', async () => {
     for (const attempt of [0, 1]) runtime.containers.set(`old${attempt}`, ended(1, 1000 - attempt, { id: `old${attempt}`, attempt }))
     const view = makeView({ sandboxes: [makeSandbox()], containers: [...runtime.containers.values()].reverse() })
-    await starter.startContainer(view, 's0', 0, { kind: 'startContainer', target: { kind: 'app', container: named('main') }, attempt: 2, replaces: undefined }, new AbortController().signal)
+    await starter.startContainer(view, 's0', 0, { kind: 'startContainer', target: { kind: 'app', container: named('main') }, attempt: 2 }, new AbortController().signal)
     deepEqual([...runtime.containers.values()].map((each) => each.attempt), [1, 2])
   })
   it('tells of no failure when an optional init container lacks its program', async () => {
@@ -109,7 +109,7 @@ describe('kubelet / pod / starter', () => {
     const usual = makePod({ initContainers: [container] })
     const pod = { ...usual, metadata: { ...usual.metadata, annotations: { [optionalInitAnnotation]: 'wait' } } }
     runtime.failures.set('startContainer', 'exec: "/bin/sh": stat /bin/sh: no such file or directory')
-    const action = { kind: 'startContainer', target: { kind: 'init', container }, attempt: 0, replaces: undefined } as const
+    const action = { kind: 'startContainer', target: { kind: 'init', container }, attempt: 0 } as const
     equal(await starter.startContainer(makeView({ pod, sandboxes: [makeSandbox()] }), 's0', 0, action, new AbortController().signal), undefined)
     deepEqual(events.filter((each) => each.startsWith('Warning')), [])
   })

@@ -1,0 +1,38 @@
+// The newest version of a Pod that the kubelet has seen, kept across restarts: a new daemon never acts on an older state than that.
+import { readFile, rename, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { ifMissing } from '../platform/failures.ts'
+
+/** The version, in memory and on disk. */
+export class ObservedVersion {
+  readonly #path: string
+  #observed = 0
+  #saved = 0
+
+  constructor(dataDirectory: string) {
+    this.#path = join(dataDirectory, 'observed-version')
+  }
+
+  /** What the disk has; 0 for nothing. */
+  get saved(): number {
+    return this.#saved
+  }
+
+  observe(version: number): void {
+    this.#observed = Math.max(this.#observed, version)
+  }
+
+  async read(): Promise<void> {
+    const text = await readFile(this.#path, 'utf8').catch(ifMissing(''))
+    this.#saved = /^\d+$/.test(text.trim()) ? Number(text) : 0
+    this.#observed = this.#saved
+  }
+
+  async save(): Promise<void> {
+    const version = this.#observed
+    if (version === this.#saved) return
+    await writeFile(`${this.#path}.new`, String(version))
+    await rename(`${this.#path}.new`, this.#path)
+    this.#saved = version
+  }
+}
