@@ -16,6 +16,9 @@ export const slicePortsMost = 20000
 /** Addresses of one endpoint of a slice. */
 export const endpointAddressesMost = 100
 
+/** Zones, and Nodes, that one endpoint of a slice may be meant for. */
+export const endpointHintsMost = 8
+
 /** Name servers of a Pod's DNS configuration. */
 export const nameServersMost = 3
 
@@ -37,6 +40,10 @@ export const cronJobNameMost = 52
 /** Parameters of a StorageClass: how many, and keys and values together in bytes. */
 export const classParametersMost = 512
 export const classParametersMostBytes = 256 * 1024
+
+/** What an attacher may write into a VolumeAttachment, in bytes: for the node plugin, and of one error. */
+export const attachmentMetadataMostBytes = 256 * 1024
+export const attachErrorMostBytes = 1024
 
 /** What is told of all that is wrong with one object. A body of some megabytes can have a million mistakes, each of which takes a sentence. */
 export const findingsMost = 1_000

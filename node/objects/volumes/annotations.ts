@@ -5,6 +5,8 @@
 export const claimProtection = 'kubernetes.io/pvc-protection'
 /** Finalizer of a volume: it stays while a claim has it. */
 export const volumeProtection = 'kubernetes.io/pv-protection'
+/** Finalizer of a VolumeAttributesClass: it stays while a claim or a volume names it. */
+export const attributesProtection = 'kubernetes.io/vac-protection'
 /** Finalizer of a volume that we made: it stays until its peer has removed the folder. */
 export const folderFinalizer = 'shoal.dev/local-path'
 /** On a claim: both sides of its binding are written. */

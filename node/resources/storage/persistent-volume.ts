@@ -1,124 +1,129 @@
-// Volumes: storage that claims are bound to. A finalizer keeps a volume while a claim has it. Sources that no peer can mount
-// are checked for their form all the same: what Kubernetes accepts is accepted here.
-// Source: Kubernetes concepts, Persistent Volumes; API reference, PersistentVolume v1; messages as recorded.
+// Volumes: storage that claims are bound to. A finalizer keeps a volume while a claim has it. volume-spec.ts says what is wrong with one.
+// Source: Kubernetes concepts, Persistent Volumes; API reference, PersistentVolume v1; messages are the reference's.
 import { timestamp } from '../../base/clock.ts'
-import { has, isEqual, mapField, objectIn, stringIn, stringsIn, withDefaults, withFields } from '../../objects/access.ts'
-import { isObject, metadataOf } from '../../objects/encoding.ts'
-import { dnsSubdomain } from '../../objects/names.ts'
+import { has, isEqual, listIn, mapField, mapItems, objectIn, objectsIn, stringIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
 import { volumeProtection } from '../../objects/volumes/annotations.ts'
+import { insteadOfKind } from '../../objects/volumes/missing-kinds.ts'
 import { age, name } from '../cells.ts'
-import { goQuantity, verbatim } from '../field-errors.ts'
+import { expressionWarnings, presentLabel } from '../deprecated-labels.ts'
 import { defineKind, isDeleting } from '../kind.ts'
-import { validateNodeSelector } from '../node-selectors.ts'
-import { accessModesCell, orUnset, validateAccessModes, validateClassAndMode, validateStorageSize } from './volume-checks.ts'
+import { noEffect, unsupported } from '../no-effect.ts'
+import { accessModesCell, fractionWarnings, olderClassWarnings, orUnset, withProtection } from './volume-checks.ts'
+import { sourceDefaults } from './volume-sources.ts'
+import { sourceKindsOf, validateVolumeSpec } from './volume-spec.ts'
 import type { FieldErrors } from '../field-errors.ts'
-import type { HostPathVolumeSource, PersistentVolume, PersistentVolumeSpec } from '../../objects/generated/core-v1.ts'
+import type { NodeSelectorRequirement, PersistentVolume, PersistentVolumeSpec } from '../../objects/generated/core-v1.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { StrategyContext } from '../types.ts'
 
-/** The order in which the reference looks for the source: the second one found is the forbidden one. */
-const sources: readonly (keyof PersistentVolumeSpec)[] = [
-  'hostPath', 'gcePersistentDisk', 'awsElasticBlockStore', 'glusterfs', 'flocker', 'nfs', 'rbd', 'quobyte', 'cephfs', 'iscsi', 'cinder', 'fc', 'flexVolume', 'azureFile',
-  'vsphereVolume', 'photonPersistentDisk', 'portworxVolume', 'azureDisk', 'scaleIO', 'local', 'storageos', 'csi',
-]
-const policies: readonly string[] = ['Delete', 'Recycle', 'Retain']
+type Volume = JsonOf<PersistentVolume>
+type Spec = JsonOf<PersistentVolumeSpec>
 
-function defaults(volume: JsonOf<PersistentVolume>): JsonObject {
-  return mapField(volume, 'spec', (given) => {
-    const spec = withDefaults(given, { persistentVolumeReclaimPolicy: 'Retain', volumeMode: 'Filesystem' })
-    return mapField(spec, 'hostPath', (source) => withDefaults(source, { type: '' }))
+const olderOptionsAnnotation = 'volume.beta.kubernetes.io/mount-options'
+
+/** Kinds that Kubernetes has given up, with what it says of them. */
+const retired = new Map([
+  ['cephfs', 'spec.cephfs: deprecated in v1.28, non-functional in v1.31+'],
+  ['photonPersistentDisk', 'spec.photonPersistentDisk: deprecated in v1.11, non-functional in v1.16+'],
+  ['scaleIO', 'spec.scaleIO: deprecated in v1.16, non-functional in v1.22+'],
+  ['storageos', 'spec.storageOS: deprecated in v1.22, non-functional in v1.25+'],
+  ['glusterfs', 'spec.glusterfs: deprecated in v1.25, non-functional in v1.26+'],
+  ['rbd', 'spec.rbd: deprecated in v1.28, non-functional in v1.31+'],
+])
+
+function specDefaults(spec: Spec): JsonObject {
+  return sourceDefaults(withDefaults(withTexts(spec, { persistentVolumeReclaimPolicy: 'Retain' }), { volumeMode: 'Filesystem' }))
+}
+
+const defaults = (volume: Volume): JsonObject => mapField(mapField(volume, 'spec', specDefaults), 'status', (status) => withTexts(status, { phase: 'Pending' }))
+
+function prepare(volume: Volume, old: Volume | undefined, context: StrategyContext): JsonObject {
+  const now = timestamp(context.nowMs)
+  if (old === undefined) return withProtection(withFields(volume, { status: { phase: 'Pending', lastPhaseTransitionTime: now } }), volumeProtection)
+  if (context.subresource !== 'status') return volume
+  const before = objectIn(old, 'status')
+  return mapField(volume, 'status', (status) => {
+    const isTimeGiven = has(status, 'lastPhaseTransitionTime') && status.lastPhaseTransitionTime !== before.lastPhaseTransitionTime
+    return isTimeGiven ? status : withFields(status, { lastPhaseTransitionTime: status.phase === before.phase ? before.lastPhaseTransitionTime : now })
   })
 }
 
-function prepare(volume: JsonOf<PersistentVolume>, old: JsonOf<PersistentVolume> | undefined, context: StrategyContext): JsonObject {
-  const now = timestamp(context.nowMs)
-  if (old === undefined) {
-    const metadata = metadataOf(volume)
-    const finalizers = stringsIn(metadata, 'finalizers')
-    return withFields(volume, {
-      metadata: withFields(metadata, { finalizers: finalizers.includes(volumeProtection) ? finalizers : [...finalizers, volumeProtection] }),
-      status: { phase: 'Pending', lastPhaseTransitionTime: now },
-    })
+const sourceOf = (spec: Spec): JsonObject => Object.fromEntries(sourceKindsOf(spec).map((kind) => [kind, spec[kind]]))
+
+/** Where the volume is reached from, by the names that the labels have now. */
+function presentAffinity(spec: Spec): JsonObject {
+  return mapItems(objectIn(spec, 'nodeAffinity', 'required'), 'nodeSelectorTerms', (term) =>
+    mapItems(term, 'matchExpressions', (expression) => withFields(expression, { key: presentLabel(stringIn(expression, 'key')) })))
+}
+
+/** The affinity as the reference shows it. */
+function shownAffinity(spec: Spec): Json {
+  const shown = (list: readonly JsonOf<NodeSelectorRequirement>[]): Json =>
+    (list.length === 0 ? null : list.map(({ key, operator, values }) => ({ Key: key, Operator: operator, Values: values ?? null })))
+  const terms = objectsIn(spec, 'nodeAffinity', 'required', 'nodeSelectorTerms')
+    .map((term) => ({ MatchExpressions: shown(objectsIn(term, 'matchExpressions')), MatchFields: shown(objectsIn(term, 'matchFields')) }))
+  if (!has(spec, 'nodeAffinity')) return null
+  return { Required: has(spec, 'nodeAffinity', 'required') ? { NodeSelectorTerms: terms.length === 0 ? null : terms } : null }
+}
+
+function validateUpdate(errors: FieldErrors, spec: Spec, before: Spec): void {
+  // A driver that has learnt to expand volumes may be given its Secret later.
+  const isSecretNew = !has(before, 'csi', 'controllerExpandSecretRef')
+  const comparable = isSecretNew ? mapField(spec, 'csi', (csi) => withFields(csi, { controllerExpandSecretRef: undefined })) : spec
+  if (!isEqual(sourceOf(comparable), sourceOf(before))) errors.forbidden('spec.persistentvolumesource', 'spec.persistentvolumesource is immutable after creation')
+  errors.immutable('volumeMode', spec.volumeMode, before.volumeMode)
+  if (has(before, 'nodeAffinity') && !isEqual(presentAffinity(spec), presentAffinity(before))) {
+    errors.invalid('nodeAffinity', shownAffinity(spec), 'field is immutable, except for updating from beta label to GA')
   }
-  const isMoved = context.subresource === 'status' && stringIn(volume, 'status', 'phase') !== stringIn(old, 'status', 'phase')
-  return isMoved ? mapField(volume, 'status', (status) => withFields(status, { lastPhaseTransitionTime: now })) : volume
-}
-
-function goResources(resources: JsonObject): string {
-  const entries = Object.entries(resources)
-  if (entries.length === 0) return 'core.ResourceList(nil)'
-  return `core.ResourceList{${entries.map(([key, value]) => `${JSON.stringify(key)}:${goQuantity(String(value))}`).join(', ')}}`
-}
-
-function validateCapacity(errors: FieldErrors, spec: JsonOf<PersistentVolumeSpec>): void {
-  const capacity = objectIn(spec, 'capacity')
-  const names = Object.keys(capacity)
-  if (names.length === 0) errors.required('spec.capacity')
-  if (names.length !== 1 || names[0] !== 'storage') errors.notSupported('spec.capacity', verbatim(goResources(capacity)), ['storage'])
-  else validateStorageSize(errors, stringIn(capacity, 'storage'), 'spec.capacity[storage]')
-}
-
-function validatePath(errors: FieldErrors, source: JsonOf<HostPathVolumeSource>, path: string): void {
-  const own = stringIn(source, 'path')
-  if (own === '') errors.required(`${path}.path`)
-  else if (own.split('/').includes('..')) errors.invalid(`${path}.path`, own, "must not contain '..'")
-}
-
-function validateSource(errors: FieldErrors, kind: keyof PersistentVolumeSpec, spec: JsonOf<PersistentVolumeSpec>): void {
-  const path = `spec.${kind}`
-  if (kind === 'hostPath' || kind === 'local') validatePath(errors, objectIn(spec, kind), path)
-  if (kind === 'local' && !has(spec, 'nodeAffinity')) errors.required('spec.nodeAffinity', 'Local volume requires node affinity')
-  if (kind === 'nfs') {
-    const directory = stringIn(spec, 'nfs', 'path')
-    if (stringIn(spec, 'nfs', 'server') === '') errors.required(`${path}.server`)
-    if (directory === '') errors.required(`${path}.path`)
-    else if (!directory.startsWith('/')) errors.invalid(`${path}.path`, directory, 'must be an absolute path')
-  }
-  if (kind === 'csi') {
-    const driver = stringIn(spec, 'csi', 'driver')
-    if (driver === '') errors.required(`${path}.driver`)
-    errors.each(`${path}.driver`, driver, dnsSubdomain(driver.toLowerCase()))
-    if (stringIn(spec, 'csi', 'volumeHandle') === '') errors.required(`${path}.volumeHandle`)
+  if (has(before, 'volumeAttributesClassName') && !has(spec, 'volumeAttributesClassName')) {
+    errors.forbidden('spec.volumeAttributesClassName', 'update from non-nil value to nil is forbidden')
   }
 }
 
-function validateSpec(errors: FieldErrors, spec: JsonOf<PersistentVolumeSpec>): void {
-  const modes = stringsIn(spec, 'accessModes')
-  if (modes.length === 0) errors.required('spec.accessModes')
-  validateAccessModes(errors, modes, 'spec.accessModes')
-  validateCapacity(errors, spec)
-  const policy = stringIn(spec, 'persistentVolumeReclaimPolicy')
-  if (policy !== '' && !policies.includes(policy)) errors.notSupported('spec.persistentVolumeReclaimPolicy', policy, policies)
-  if (has(spec, 'nodeAffinity', 'required')) validateNodeSelector(errors, objectIn(spec, 'nodeAffinity', 'required'), 'spec.nodeAffinity.required')
-  else if (has(spec, 'nodeAffinity')) errors.required('spec.nodeAffinity.required', 'must specify required node constraints')
-  const [first, ...others] = sources.filter((source) => isObject(spec[source]))
-  if (first === undefined) errors.required('spec', 'must specify a volume type')
-  else validateSource(errors, first, spec)
-  for (const other of others) errors.forbidden(`spec.${other}`, 'may not specify more than 1 volume type')
-  if (stringIn(spec, 'hostPath', 'path') === '/' && policy === 'Recycle') errors.forbidden('spec.persistentVolumeReclaimPolicy', "may not be 'recycle' for a hostPath mount of '/'")
-  validateClassAndMode(errors, spec, 'spec')
-}
-
-const sourceOf = (spec: JsonOf<PersistentVolumeSpec>): JsonObject => Object.fromEntries(sources.flatMap((source) => (isObject(spec[source]) ? [[source, spec[source]]] : [])))
-
-function validate(errors: FieldErrors, volume: JsonOf<PersistentVolume>, old: JsonOf<PersistentVolume> | undefined, subresource: string): void {
+function validate(errors: FieldErrors, volume: Volume, old: Volume | undefined, { subresource }: StrategyContext): void {
   if (subresource === 'status') return
-  const spec = objectIn(volume, 'spec')
-  validateSpec(errors, spec)
-  if (old === undefined) return
-  const before = objectIn(old, 'spec')
-  if (!isEqual(sourceOf(spec), sourceOf(before))) errors.forbidden('spec.persistentvolumesource', 'spec.persistentvolumesource is immutable after creation')
-  if (!isEqual(spec.volumeMode, before.volumeMode)) errors.invalid('volumeMode', spec.volumeMode, 'field is immutable')
-  if (has(before, 'nodeAffinity') && !isEqual(spec.nodeAffinity, before.nodeAffinity)) errors.invalid('spec.nodeAffinity', verbatim('v1.VolumeNodeAffinity'), 'field is immutable')
+  // One that an earlier release has stored may lack defaults, which are no change.
+  const spec = specDefaults(objectIn(volume, 'spec'))
+  validateVolumeSpec(errors, spec, name(volume))
+  if (old !== undefined) validateUpdate(errors, spec, specDefaults(objectIn(old, 'spec')))
 }
 
-function claimCell(spec: JsonOf<PersistentVolumeSpec>): string {
+/** What Kubernetes says as well. */
+function deprecations(volume: Volume): readonly string[] {
+  const spec = objectIn(volume, 'spec')
+  const annotations = objectIn(volume, 'metadata', 'annotations')
+  const warnings = [...olderClassWarnings(annotations)]
+  if (has(annotations, olderOptionsAnnotation)) warnings.push(`metadata.annotations[${olderOptionsAnnotation}]: deprecated since v1.31; use "mountOptions" attribute instead`)
+  if (spec.persistentVolumeReclaimPolicy === 'Recycle') {
+    warnings.push('spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.')
+  }
+  warnings.push(...fractionWarnings(stringIn(spec, 'capacity', 'storage'), 'spec.capacity[storage]'))
+  for (const [at, term] of objectsIn(spec, 'nodeAffinity', 'required', 'nodeSelectorTerms').entries()) {
+    warnings.push(...expressionWarnings(term, `spec.nodeAffinity.required.nodeSelectorTerms[${at}]`))
+  }
+  return [...warnings, ...sourceKindsOf(spec).flatMap((kind) => retired.get(kind) ?? [])]
+}
+
+/** What works in Kubernetes and not here. */
+function differences(spec: Spec): readonly string[] {
+  const [kind = 'csi'] = sourceKindsOf(spec)
+  const instead = insteadOfKind(kind)
+  if (instead !== undefined) return [unsupported(`spec.${kind}`, instead)]
+  const warnings: string[] = []
+  const isFolder = kind === 'hostPath' || kind === 'local'
+  if (isFolder && listIn(spec, 'mountOptions').length > 0) warnings.push(noEffect('spec.mountOptions', `a ${kind} volume is used as the machine has mounted it`))
+  if (spec.volumeMode === 'Block' && kind !== 'csi' && kind !== 'local') warnings.push(unsupported(`spec.volumeMode Block of ${kind}`, 'only csi and local volumes can be devices'))
+  if (spec.persistentVolumeReclaimPolicy === 'Recycle') warnings.push(unsupported('spec.persistentVolumeReclaimPolicy Recycle', 'a released volume keeps its data and becomes Failed'))
+  return warnings
+}
+
+function claimCell(spec: Spec): string {
   const claim = objectIn(spec, 'claimRef')
   return has(spec, 'claimRef') ? `${stringIn(claim, 'namespace')}/${stringIn(claim, 'name')}` : ''
 }
 
-function cells(volume: JsonOf<PersistentVolume>, nowMs: number): readonly Json[] {
+function cells(volume: Volume, nowMs: number): readonly Json[] {
   const [spec, status] = [objectIn(volume, 'spec'), objectIn(volume, 'status')]
   return [
     name(volume), stringIn(spec, 'capacity', 'storage'), accessModesCell(spec), stringIn(spec, 'persistentVolumeReclaimPolicy'),
@@ -133,6 +138,7 @@ export const persistentVolumes = defineKind({
   subresources: ['status'],
   defaults,
   prepare,
-  validate: (errors, volume, old, context) => validate(errors, volume, old, context.subresource),
+  validate,
+  warnings: (volume) => [...deprecations(volume), ...differences(objectIn(volume, 'spec'))],
   cells,
 })
