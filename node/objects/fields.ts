@@ -1,4 +1,4 @@
-// The field table: what every schema definition of release 1.32 says about its fields. One table serves decoding, strategic
+// The field table: what every schema definition says about its fields. One table serves decoding, strategic
 // merge, server-side apply, defaults of the schema, explain and OpenAPI. It is data; what to do with it belongs elsewhere.
 import { assert, required } from '../../protocol/base/assert.ts'
 import { fieldTable } from './generated/field-table.ts'
@@ -16,11 +16,24 @@ export type FieldType =
   | { readonly kind: 'map'; readonly of: FieldType }
   | { readonly kind: 'object'; readonly definition: string }
 
+/**
+ * What Kubernetes makes of a field that is unset or zero (an empty text or list, 0, false). It follows from the field's type in Go:
+ *
+ * - `omitted`: zero means unset, and neither is written, as with `paused: false`.
+ * - `kept`: zero is a value, as with `replicas: 0`. Unset is not written.
+ * - `null`: zero is a value, and unset is written as null.
+ * - `written`: unset is written as zero; for a list, a map or a time that is null.
+ */
+export type ZeroRule = 'omitted' | 'kept' | 'null' | 'written'
+
 export interface FieldFacts {
   readonly name: string
   readonly type: FieldType
   /** Always written, also when it is empty. */
   readonly required: boolean
+  /** The schema lists it as required. */
+  readonly isMandatory: boolean
+  readonly zero: ZeroRule
   /** The schema's default: a zero value of fields that are always written, or what completes the keys of map lists. */
   readonly default: Json | undefined
   readonly enum: readonly string[]
@@ -50,7 +63,8 @@ const scalars: readonly string[] = [
 ] satisfies Scalar[]
 const isScalar = (text: string): text is Scalar => scalars.includes(text)
 const long = (text: string): string => text.replace('~', 'io.k8s.api.').replace('^', 'io.k8s.apimachinery.pkg.apis.meta.')
-const list = (text: string): readonly string[] => (text === '' ? [] : text.split(','))
+const none: readonly string[] = []
+const list = (text: string): readonly string[] => (text === '' ? none : text.split(','))
 
 const types = new Map<string, FieldType>()
 
@@ -75,49 +89,56 @@ function oneOf<T extends string>(text: string, ...values: readonly T[]): T | '' 
   return value ?? ''
 }
 
+const zeroRules: { readonly [letter: string]: ZeroRule } = { o: 'omitted', k: 'kept', n: 'null', w: 'written' }
+
 function fieldOf(line: string): FieldFacts {
-  // The fourth column, the format of a number, is in the type already.
-  const [name = '', type = '', always = '', , initial = '', values = '', listType = '', keys = '', mapType = '', mergeKey = '', strategies = ''] = line.split('\t')
+  const [name = '', type = '', mandatory = '', letter = '', initial = '', values = '', ...merging] = line.split('\t')
+  const [listType = '', keys = '', mapType = '', mergeKey = '', strategies = ''] = merging
   const initialValue: Json | undefined = initial === '' ? undefined : JSON.parse(initial)
+  const isMandatory = mandatory === '1'
+  // The table of our own kinds names no rule.
+  const zero = zeroRules[letter] ?? (isMandatory ? 'written' : 'kept')
   return {
-    name, type: typeOf(type), required: always === '1', default: initialValue, enum: list(values),
+    name, type: typeOf(type), required: zero === 'written', isMandatory, zero, default: initialValue, enum: list(values),
     listType: oneOf(listType, 'atomic', 'set', 'map'), listMapKeys: list(keys), mapType: oneOf(mapType, 'atomic', 'granular'),
     mergeKey, strategies: list(strategies),
   }
 }
 
-function readTable(): ReadonlyMap<string, Definition> {
-  const definitions = new Map<string, Definition>()
-  let fields = new Map<string, FieldFacts>()
-  for (const line of [...fieldTable.split('\n'), ...ownFieldTable.split('\n')]) {
-    if (line.startsWith(' ')) {
-      const field = fieldOf(line.slice(1))
-      fields.set(field.name, field)
-      continue
-    }
-    const [name = '', scalar = '', kinds = '', mapType = ''] = line.split('\t')
-    fields = new Map()
-    const full = long(name)
-    definitions.set(full, { name: full, scalar: isScalar(scalar) ? scalar : undefined, kinds: list(kinds), mapType: oneOf(mapType, 'atomic', 'granular'), fields })
+function parseDefinition(text: string): Definition {
+  const [head = '', ...lines] = text.split('\n ')
+  const [name = '', scalar = '', kinds = '', mapType = ''] = head.split('\t')
+  return {
+    name: long(name),
+    scalar: isScalar(scalar) ? scalar : undefined,
+    kinds: list(kinds),
+    mapType: oneOf(mapType, 'atomic', 'granular'),
+    fields: new Map(lines.map(fieldOf).map((field) => [field.name, field])),
   }
-  return definitions
 }
 
-const definitions = readTable()
+/** By name. A cluster uses few of them, so each stays a piece of the table's text until it is asked for. */
+const definitions = new Map<string, Definition | string>(
+  [fieldTable, ownFieldTable].flatMap((table) => table.split(/\n(?! )/)).map((text) => [long(/^\S+/.exec(text)?.[0] ?? ''), text]),
+)
 
 /** The definition of that full name (`io.k8s.api.core.v1.Pod`), or undefined. */
 export function definitionOf(name: string): Definition | undefined {
-  return definitions.get(name)
+  const found = definitions.get(name)
+  if (typeof found !== 'string') return found
+  const definition = parseDefinition(found)
+  definitions.set(name, definition)
+  return definition
 }
 
 /** The definition that must be there: a name from the table or from a kind's file. */
 export function knownDefinition(name: string): Definition {
-  return required(definitions.get(name), `the definition ${name}`)
+  return required(definitionOf(name), `the definition ${name}`)
 }
 
 /** All definitions of the table. */
 export function allDefinitions(): Iterable<Definition> {
-  return definitions.values()
+  return [...definitions.keys()].map(knownDefinition)
 }
 
 /** A field's type as the definition that describes it, or undefined for scalars, lists and maps. */

@@ -28,6 +28,7 @@ io.k8s.api.core.v1.PodSpec	What a Pod is to run, and where it may.
  priorityClassName	The name of the priority class.
  readinessGates	Conditions, set by others, that must be true for the Pod to be ready.
  restartPolicy	When containers that ended are started again: Always, OnFailure or Never.
+ restartPolicyRules	What happens when the container ends with certain exit codes. The first rule that fits decides; if none does, restartPolicy.
  runtimeClassName	Which runtime runs the Pod.
  schedulerName	Which scheduler takes care of it.
  schedulingGates	While there is one, the Pod is not scheduled.

@@ -132,7 +132,7 @@ function schemaOf(definition: Definition, need: (definition: string) => void): J
   if (definition.scalar !== undefined) return typeSchema({ kind: 'scalar', scalar: definition.scalar }, need)
   const properties: Mutable = {}
   for (const field of definition.fields.values()) properties[field.name] = fieldSchema(definition, field, need)
-  const required = [...definition.fields.values()].filter((field) => field.required).map((field) => field.name)
+  const required = [...definition.fields.values()].filter((field) => field.isMandatory).map((field) => field.name)
   const kinds = definition.kinds.map((kind): JsonObject => {
     const [group = '', version = '', name = ''] = kind.split('/')
     return { group, version, kind: name }

@@ -1,4 +1,4 @@
-// The RBAC objects that every cluster begins with, as Kubernetes 1.32 makes them; written by test/generate/bootstrap.ts.
+// The RBAC objects that every cluster begins with, as Kubernetes 1.36 makes them; written by test/generate/bootstrap.ts.
 // One JSON object a line; node/identity/bootstrap-policy.ts reads it. Not edited by hand.
 
 /** The objects as text, one a line. */

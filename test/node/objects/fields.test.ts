@@ -25,6 +25,6 @@ describe('objects / fields', () => {
         if (type.kind === 'object') assert.ok(definitionOfType(type))
       }
     }
-    assert.equal(fields, 2601)
+    assert.equal(fields, 2458)
   })
 })
