@@ -18,6 +18,9 @@ interface Place {
 /** Why an operation does not fit; caught below, never seen outside. */
 class Unfitting extends Error {}
 
+/** The place of a `test` is there, and has another value. */
+class TestFailed extends Unfitting {}
+
 /** What one patch may still do: a short one can ask for far more than it is long. */
 interface Allowance {
   copiedBytes: number
@@ -34,11 +37,13 @@ export function applyJsonPatch(object: JsonObject, patch: Json): PatchOutcome {
   }
   let document: Json = structuredClone(object)
   const left: Allowance = { copiedBytes: jsonPatchCopiedBytesMost, moves: jsonPatchMovesMost }
-  try {
-    for (const operation of patch) document = applyOperation(document, operation, left)
-  } catch (error) {
-    if (error instanceof Unfitting) return unfittingPatch
-    throw error
+  for (const [at, operation] of patch.entries()) {
+    try {
+      document = applyOperation(document, operation, left)
+    } catch (error) {
+      if (error instanceof Unfitting) return { ...unfittingPatch, operation: { at, isFailedTest: error instanceof TestFailed } }
+      throw error
+    }
   }
   return isObject(document) && !isDeeper(document, nestingMost) ? { ok: true, object: document } : unfittingPatch
 }
@@ -56,7 +61,7 @@ function applyOperation(document: Json, operation: Json, left: Allowance): Json 
     case 'add': put(place, structuredClone(value), true, left); break
     case 'replace': put(place, structuredClone(value), false, left); break
     case 'remove': take(place, left); break
-    case 'test': if (!isEqual(read(place) ?? null, value)) refuse(); break
+    case 'test': if (!isEqual(read(place) ?? null, value)) throw new TestFailed(); break
     case 'copy': put(place, copyOf(present(findPlace(document, textOf(operation.from))), left), true, left); break
     case 'move': {
       const moved = take(findPlace(document, textOf(operation.from)), left)

@@ -8,6 +8,8 @@ export interface PatchRefusal {
   readonly reason: string
   readonly message: string
   readonly causes?: readonly { readonly reason: string; readonly message: string; readonly field: string }[]
+  /** Of a JSON patch: the operation that does not fit. Clients are not told. */
+  readonly operation?: { readonly at: number; readonly isFailedTest: boolean }
 }
 
 export type PatchOutcome = { readonly ok: true; readonly object: JsonObject } | PatchRefusal
