@@ -1,0 +1,32 @@
+// The one list of what Shoal answers otherwise than the real server of 1.34, on purpose or because it speaks 1.36. An entry is as
+// narrow as it can be; one that matches nothing in a whole run fails that run.
+import type { Difference, DifferenceSort } from './differences.ts'
+
+/** Matches a difference if all of its patterns do. */
+export interface KnownDifference {
+  /** `meant`: Shoal does it otherwise on purpose. `newer`: Kubernetes 1.35 or 1.36 does what Shoal does. */
+  readonly because: 'meant' | 'newer'
+  readonly reason: string
+  /** Set if it is met in the controllers' stories, and not in answers of the API server. */
+  readonly inStories?: true
+  /** For the id of the case: `Pod/plain update spec.hostname = "a.b"`. */
+  readonly id?: RegExp
+  readonly sorts?: readonly DifferenceSort[]
+  readonly where?: RegExp
+  readonly real?: RegExp
+  readonly ours?: RegExp
+}
+
+/** The list. */
+export const knownDifferences: readonly KnownDifference[] = [
+]
+
+/** The entry that explains a difference in the case or story with this id. */
+export function explanationOf(id: string, difference: Difference): KnownDifference | undefined {
+  return knownDifferences.find((known) =>
+    (known.sorts?.includes(difference.sort) ?? true)
+    && (known.id?.test(id) ?? true)
+    && (known.where?.test(difference.where) ?? true)
+    && (known.real?.test(difference.real) ?? true)
+    && (known.ours?.test(difference.ours) ?? true))
+}
