@@ -75,8 +75,8 @@ export class FieldErrors {
     this.#add('FieldValueForbidden', field, withMessage('Forbidden', message))
   }
 
-  notFound(field: string, value: string): void {
-    this.#add('FieldValueNotFound', field, `Not found: ${show(value)}`)
+  notFound(field: string, value: string, message = ''): void {
+    this.#add('FieldValueNotFound', field, withMessage(`Not found: ${show(value)}`, message))
   }
 
   tooLong(field: string, message: string): void {
@@ -105,7 +105,18 @@ export class FieldErrors {
   /** The value must be one of those; an empty one is a missing one. */
   oneOf(field: string, value: string, supported: readonly string[]): void {
     if (value === '') this.required(field)
-    else if (!supported.includes(value)) this.notSupported(field, value, supported)
+    else this.among(field, value, supported)
+  }
+
+  /** The same where an empty value is just another wrong one. */
+  among(field: string, value: string, supported: readonly string[]): void {
+    if (!supported.includes(value)) this.notSupported(field, value, supported)
+  }
+
+  /** The name must be there, and pass a check of node/objects/names.ts. */
+  named(field: string, name: string, check: (name: string) => readonly string[]): void {
+    if (name === '') this.required(field)
+    else this.each(field, name, check(name))
   }
 }
 

@@ -38,14 +38,16 @@ function run(fixture: ApiFixture, name: string, make: ControllerFactory): () => 
     catalog: discoveredCatalog(transport, shared.clock),
     events: (component) => createEventRecorder({ ...shared, random: seededRandom(1), metrics: noMetrics }, component),
   })
+  const ended = new AbortController()
   let working: Promise<unknown> = Promise.resolve()
   const add = (key: string): void => {
     // The change that made the conflict brings the key again.
-    working = working.then(() => controller.reconcile(key)).catch((error: unknown) => (isConflict(error) ? undefined : Promise.reject(error)))
+    working = working.then(() => controller.reconcile(key, ended.signal)).catch((error: unknown) => (isConflict(error) ? undefined : Promise.reject(error)))
   }
   const stopWatching = controller.watch({ add, addAfter: add })
   informers.start()
   return async () => {
+    ended.abort()
     stopWatching()
     await working
     await informers.stop()
