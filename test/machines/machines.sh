@@ -10,16 +10,15 @@
 #   machines.sh kill M              pulls its plug
 #   machines.sh stop                ends all, and removes their disks and their network
 # Everything lies in .cache/machines, or where $MACHINES says. MEMORY (MiB) and CORES are those of each machine.
-# RELEASE names another release of Debian than trixie; its machines lie in .cache/machines-RELEASE.
 set -euo pipefail
 called_in=$PWD
 project=$(realpath "$(dirname "$0")/../..")
-folder=$(realpath -m "${MACHINES:-$project/.cache/machines${RELEASE:+-$RELEASE}}")
+folder=$(realpath -m "${MACHINES:-$project/.cache/machines}")
 mkdir -p "$folder"
 cd "$folder"
 space=shoal-$(stat -c %i .)
 network=192.168.77
-release=${RELEASE:-trixie}
+release=trixie
 
 # What a machine has besides Debian's base: a server with ufw as people have it, and the programs that Shoal needs.
 packages=(
