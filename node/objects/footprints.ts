@@ -35,13 +35,19 @@ function outlineOf(resource: string, object: JsonObject): JsonObject {
   const [spec, status] = [objectIn(object, 'spec'), objectIn(object, 'status')]
   if (resource === 'services') return { spec: { ...only(spec, 'type', 'allocateLoadBalancerNodePorts'), ports: objectsIn(spec, 'ports').map(() => ({})) } }
   if (resource === 'persistentvolumeclaims') return { spec: only(spec, 'resources', 'storageClassName'), status: only(status, 'allocatedResources') }
-  const listed = (list: string): JsonObject[] => objectsIn(spec, list).map((container) => only(container, 'resources', 'restartPolicy'))
+  const listed = (list: string): JsonObject[] => objectsIn(spec, list).map((container) => only(container, 'name', 'resources', 'restartPolicy'))
+  // In the middle of a resize a Pod holds what it has been granted too.
+  const granted = (list: string): JsonObject[] => objectsIn(status, list).map((container) => only(container, 'name', 'resources', 'allocatedResources'))
+  const pending = objectsIn(status, 'conditions').filter(({ type }) => type === 'PodResizePending').map((condition) => only(condition, 'type', 'reason'))
   return {
     spec: {
-      ...only(spec, 'overhead', 'activeDeadlineSeconds', 'priorityClassName'), containers: listed('containers'), initContainers: listed('initContainers'),
+      ...only(spec, 'resources', 'overhead', 'activeDeadlineSeconds', 'priorityClassName'), containers: listed('containers'), initContainers: listed('initContainers'),
       affinity: only(objectIn(spec, 'affinity'), 'podAffinity', 'podAntiAffinity'),
     },
-    status: only(status, 'phase'),
+    status: {
+      ...only(status, 'phase', 'resources', 'allocatedResources'), conditions: pending,
+      containerStatuses: granted('containerStatuses'), initContainerStatuses: granted('initContainerStatuses'),
+    },
   }
 }
 

@@ -2,7 +2,9 @@
 // Source: Kubernetes documentation, "Resource Quotas".
 import { has, numberIn, objectIn, objectsIn, stringIn, stringsIn } from './access.ts'
 import type { JsonObject } from './json.ts'
-import { podTotal } from './pods/totals.ts'
+import { podOutline, specOutline } from './pods/outline.ts'
+import { hasPodResources, qualityOfService } from './pods/quality.ts'
+import { podTotals } from './pods/totals.ts'
 import { compareQuantities, type Quantity, quantity } from './quantity.ts'
 
 /** Amounts by the names that quotas have for them. */
@@ -30,11 +32,12 @@ export function usageOf(group: string, resource: string, object: JsonObject): Us
 
 function* podUsage(pod: JsonObject): Iterable<readonly [string, Quantity]> {
   yield ['pods', one]
-  for (const [resource, text] of Object.entries(podTotal(pod, 'requests'))) {
-    yield [`requests.${resource}`, quantity(text)]
-    if (computed.includes(resource) || resource.startsWith('hugepages-')) yield [resource, quantity(text)]
+  const outline = podOutline(pod)
+  for (const [resource, amount] of podTotals(outline, 'requests')) {
+    yield [`requests.${resource}`, amount]
+    if (computed.includes(resource) || resource.startsWith('hugepages-')) yield [resource, amount]
   }
-  for (const [resource, text] of Object.entries(podTotal(pod, 'limits'))) yield [`limits.${resource}`, quantity(text)]
+  for (const [resource, amount] of podTotals(outline, 'limits')) yield [`limits.${resource}`, amount]
 }
 
 function* serviceUsage(service: JsonObject): Iterable<readonly [string, Quantity]> {
@@ -63,8 +66,7 @@ export function isCounted(quota: JsonObject, pod: JsonObject): boolean {
 }
 
 function isInScope(scope: JsonObject, pod: JsonObject): boolean {
-  const containers = [...objectsIn(pod, 'spec', 'containers'), ...objectsIn(pod, 'spec', 'initContainers')]
-  const isBestEffort = containers.every((container) => ['requests', 'limits'].every((field) => ['cpu', 'memory'].every((resource) => !has(container, 'resources', field, resource))))
+  const isBestEffort = qualityOfService(specOutline(objectIn(pod, 'spec'))) === 'BestEffort'
   const isTerminating = numberIn(pod, 'spec', 'activeDeadlineSeconds') !== undefined
   switch (stringIn(scope, 'scopeName')) {
     case 'BestEffort': return isBestEffort
@@ -95,6 +97,8 @@ function looksElsewhere(affinity: JsonObject): boolean {
 /** Containers that do not say what the quota counts, init containers among them, by what they do not say. */
 export function unstated(quota: JsonObject, pod: JsonObject): ReadonlyMap<string, readonly string[]> {
   const missing = new Map<string, readonly string[]>()
+  // Such a Pod speaks for all its containers.
+  if (hasPodResources(specOutline(objectIn(pod, 'spec')))) return missing
   const containers = [...objectsIn(pod, 'spec', 'containers'), ...objectsIn(pod, 'spec', 'initContainers')]
   for (const name of Object.keys(objectIn(quota, 'spec', 'hard')).sort()) {
     const [, field = 'requests', resource = ''] = /^(?:(requests|limits)\.)?(.+)$/.exec(name) ?? []

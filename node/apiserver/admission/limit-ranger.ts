@@ -2,7 +2,8 @@
 // is refused. Source: Kubernetes concepts, Limit Ranges; the messages are those of the reference's LimitRanger.
 import { isEqual, mapField, mapItems, objectIn, objectsIn, stringIn, withFields } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
-import { podTotal } from '../../objects/pods/totals.ts'
+import { specOutline } from '../../objects/pods/outline.ts'
+import { type Bound, listOf, podTotals } from '../../objects/pods/totals.ts'
 import { compareQuantities, quantity } from '../../objects/quantity.ts'
 import { forbidden } from '../status.ts'
 import type { AdmissionPlugin, AdmissionWorld } from './types.ts'
@@ -12,13 +13,16 @@ const lists = [['containers', 'container'], ['initContainers', 'init container']
 
 export const limitRanger: AdmissionPlugin = {
   name: 'LimitRanger',
-  // What a Pod asks for does not change, a claim may grow.
-  handles: ({ operation, definition, subresource }) => definition.group === '' && subresource === ''
-    && (definition.resource === 'pods' ? operation === 'create' : definition.resource === 'persistentvolumeclaims' && operation !== 'delete'),
+  // What a Pod asks for changes only by a resize, a claim may grow.
+  handles: ({ operation, definition, subresource }) => {
+    if (definition.group !== '') return false
+    if (definition.resource === 'pods') return subresource === 'resize' || (subresource === '' && operation === 'create')
+    return definition.resource === 'persistentvolumeclaims' && subresource === '' && operation !== 'delete'
+  },
   admit: ({ definition, namespace, name, object, old }, world) => {
     const items = limitsOf(world, namespace)
-    if (items.length === 0 || (old !== undefined && isEqual(claimed(object), claimed(old)))) return object
     const isPod = definition.resource === 'pods'
+    if (items.length === 0 || (!isPod && old !== undefined && isEqual(claimed(object), claimed(old)))) return object
     const limited = isPod ? items.filter((item) => stringIn(item, 'type') === 'Container').reduce(withContainerDefaults, object) : object
     const wrong = items.flatMap((item) => (isPod ? podProblems(limited, item) : claimProblems(limited, item)))
     if (wrong.length > 0) throw forbidden(definition, name, wrong.length === 1 ? wrong.join() : `[${wrong.join(', ')}]`)
@@ -53,7 +57,13 @@ function podProblems(pod: JsonObject, item: JsonObject): readonly string[] {
   const type = stringIn(item, 'type')
   const containers = lists.flatMap(([list]) => objectsIn(pod, 'spec', list))
   if (type === 'Container') return containers.flatMap((container) => problems(item, objectIn(container, 'resources', 'requests'), objectIn(container, 'resources', 'limits')))
-  return type === 'Pod' ? problems(item, podTotal(pod, 'requests'), podTotal(pod, 'limits')) : []
+  return type === 'Pod' ? problems(item, totalOf(pod, 'requests'), totalOf(pod, 'limits')) : []
+}
+
+/** What the runtime class adds is not the Pod's own asking. */
+function totalOf(pod: JsonObject, bound: Bound): JsonObject {
+  const spec = { ...specOutline(objectIn(pod, 'spec')), overhead: undefined }
+  return listOf(podTotals({ spec }, bound))
 }
 
 const claimed = (claim: JsonObject): JsonObject => objectIn(claim, 'spec', 'resources', 'requests')

@@ -1,8 +1,8 @@
-// What a Pod asks of a node: the sum of its containers, or the largest of its init containers, whichever is more, and the
-// overhead of its runtime class. Restartable init containers (sidecars) run beside the containers and count with them.
-// Source: Kubernetes concepts, Init containers (resource sharing) and Sidecar containers. CPU counts in thousandths, all else in units.
-import type { Container, Pod, PodSpec } from '../generated/core-v1.ts'
-import { parseQuantity, quantityMillis, quantityUnits } from '../quantity.ts'
+// What a Pod asks of a node, as plain numbers for those who compare many Pods with many nodes: CPU in thousandths, all else in units.
+// How containers, the Pod's own resources and a resize add up says totals.ts.
+import type { Pod, PodSpec } from '../generated/core-v1.ts'
+import { quantityMillis, quantityUnits } from '../quantity.ts'
+import { podTotals, type ResourceList, type Totals, totalsOf } from './totals.ts'
 
 /** Amounts by resource name; `cpu` in thousandths of a CPU, others in units (bytes for memory). */
 export type Amounts = ReadonlyMap<string, number>
@@ -11,70 +11,32 @@ export type Amounts = ReadonlyMap<string, number>
 export const unstatedMilliCpu = 100
 export const unstatedMemoryBytes = 200 * 1024 * 1024
 
+const unstated = totalsOf({ cpu: `${unstatedMilliCpu}m`, memory: String(unstatedMemoryBytes) })
+
+const asAmounts = (totals: Totals): Map<string, number> =>
+  new Map([...totals].map(([name, amount]) => [name, name === 'cpu' ? quantityMillis(amount) : quantityUnits(amount)]))
+
 /** Amounts of a field such as `requests`, `capacity` or `allocatable`; what is no quantity counts as nothing. */
-export function amountsOf(list: { readonly [name: string]: string } | undefined): Map<string, number> {
-  const amounts = new Map<string, number>()
-  for (const [name, text] of Object.entries(list ?? {})) {
-    const parsed = parseQuantity(String(text))
-    if (typeof parsed !== 'string') amounts.set(name, name === 'cpu' ? quantityMillis(parsed) : quantityUnits(parsed))
+export const amountsOf = (list: ResourceList | undefined): Map<string, number> => asAmounts(totalsOf(list))
+
+/** Answers as `totals` does, and computes it once for each version of a Pod. */
+function remembered(totals: (pod: Pod) => Totals): (pod: Pod) => Amounts {
+  const known = new WeakMap<Pod, Amounts>()
+  return (pod) => {
+    const amounts = known.get(pod) ?? asAmounts(totals(pod))
+    known.set(pod, amounts)
+    return amounts
   }
-  return amounts
 }
 
-const requested = new WeakMap<PodSpec, Amounts>()
-const weighed = new WeakMap<PodSpec, Amounts>()
-
-/** What the Pod reserves on its node. */
-export function podRequests(pod: Pod): Amounts {
-  if (pod.spec === undefined) return new Map()
-  const known = requested.get(pod.spec)
-  if (known !== undefined) return known
-  const amounts = sumOfSpec(pod.spec, (container) => amountsOf(container.resources?.requests))
-  requested.set(pod.spec, amounts)
-  return amounts
-}
+/** What the Pod reserves on its node. In the middle of a resize that is the larger of the old and the new size. */
+export const podRequests = remembered((pod) => podTotals(pod, 'requests'))
 
 /** The same for scoring: containers that state no request for CPU or memory count with a small one. */
-export function podScoringRequests(pod: Pod): Amounts {
-  if (pod.spec === undefined) return new Map()
-  const known = weighed.get(pod.spec)
-  if (known !== undefined) return known
-  const amounts = sumOfSpec(pod.spec, (container) => {
-    const stated = amountsOf(container.resources?.requests)
-    if (!stated.has('cpu')) stated.set('cpu', unstatedMilliCpu)
-    if (!stated.has('memory')) stated.set('memory', unstatedMemoryBytes)
-    return stated
-  })
-  weighed.set(pod.spec, amounts)
-  return amounts
-}
+export const podScoringRequests = remembered((pod) => podTotals(pod, 'requests', unstated))
 
-function sumOfSpec(spec: PodSpec, of: (container: Container) => Map<string, number>): Amounts {
-  const total = new Map<string, number>()
-  for (const container of spec.containers) addTo(total, of(container))
-  const sidecars = new Map<string, number>()
-  const peak = new Map<string, number>()
-  for (const container of spec.initContainers ?? []) {
-    const amounts = of(container)
-    if (container.restartPolicy === 'Always') {
-      addTo(sidecars, amounts)
-      addTo(total, amounts)
-      raiseTo(peak, sidecars)
-    } else {
-      // While it runs, the sidecars before it run too.
-      addTo(amounts, sidecars)
-      raiseTo(peak, amounts)
-    }
-  }
-  raiseTo(total, peak)
-  addTo(total, amountsOf(spec.overhead))
-  return total
-}
+/** What a spec requests, whatever has been granted so far. */
+export const specRequests = (spec: PodSpec): Amounts => asAmounts(podTotals({ spec }, 'requests'))
 
-function addTo(total: Map<string, number>, amounts: Amounts): void {
-  for (const [name, amount] of amounts) total.set(name, (total.get(name) ?? 0) + amount)
-}
-
-function raiseTo(total: Map<string, number>, amounts: Amounts): void {
-  for (const [name, amount] of amounts) total.set(name, Math.max(total.get(name) ?? 0, amount))
-}
+/** The limits of a spec together. A container without a limit adds nothing, so this bounds the Pod only if all have one, or the Pod itself. */
+export const specLimits = (spec: PodSpec): Amounts => asAmounts(podTotals({ spec }, 'limits'))
