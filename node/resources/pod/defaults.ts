@@ -1,10 +1,17 @@
 // The defaults of a Pod's spec, for Pods and for the templates of the kinds that make Pods. Source: the Kubernetes API
 // reference, PodSpec, Container, Volume, Probe; checked against recorded answers. What admission adds (service account
 // volume, tolerations, priority) is not filled in here.
-import { isTrue, mapField, mapItems, numberIn, objectIn, objectsIn, stringIn, withDefaults, withFields } from '../../objects/access.ts'
+import { has, isTrue, mapField, mapItems, numberIn, objectIn, stringIn, withDefaults, withFields } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
+import { specOutline } from '../../objects/pods/outline.ts'
+import { type Bound, containersTotal, isPodLevelResource, listOf, totalsOf } from '../../objects/pods/totals.ts'
 import { formatQuantity, parseQuantity } from '../../objects/quantity.ts'
-import type { Container, ContainerPort, EnvVarSource, Pod, PodSpec, PodTemplateSpec, Probe, Volume, VolumeProjection } from '../../objects/generated/core-v1.ts'
+import { sourceDefaults } from '../storage/volume-sources.ts'
+import { containerLists, lastingLists } from './every-container.ts'
+import { probeFields } from './handlers.ts'
+import type {
+  Container, ContainerPort, EnvVarSource, PersistentVolumeClaimSpec, Pod, PodSpec, PodTemplateSpec, Probe, ResourceRequirements, Volume, VolumeProjection,
+} from '../../objects/generated/core-v1.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import type { JsonOf, Schema } from '../../objects/typed-json.ts'
 
@@ -17,8 +24,8 @@ export function podSpecDefaults(spec: JsonOf<PodSpec>): JsonOf<PodSpec> {
     restartPolicy: 'Always', dnsPolicy: 'ClusterFirst', terminationGracePeriodSeconds: 30, schedulerName: 'default-scheduler', securityContext: {},
   })
   result = accountDefaults(result)
-  for (const list of ['containers', 'initContainers', 'ephemeralContainers'] as const) result = mapItems(result, list, containerDefaults)
-  result = mapField(result, 'overhead', roundResources)
+  for (const list of containerLists) result = mapItems(result, list, containerDefaults)
+  result = mapField(mapField(result, 'overhead', roundResources), 'resources', roundBounds)
   return mapItems(result, 'volumes', volumeDefaults)
 }
 
@@ -34,9 +41,22 @@ export function podDefaults(pod: JsonOf<Pod>): JsonObject {
     let spec = withDefaults(podSpecDefaults(given), { enableServiceLinks: true })
     const isHostNetwork = isTrue(spec, 'hostNetwork')
     const complete = (container: JsonOf<Container>): JsonOf<Container> => requestsFromLimits(isHostNetwork ? mapItems(container, 'ports', hostPortDefault) : container)
-    for (const list of ['containers', 'initContainers'] as const) spec = mapItems(spec, list, complete)
-    return spec
+    for (const list of lastingLists) spec = mapItems(spec, list, complete)
+    return has(spec, 'resources') ? withFields(spec, { resources: podResourcesDefaults(spec) }) : spec
   })
+}
+
+/** A Pod with limits of its own requests what its containers do, or else its limit. Huge pages it must have exactly as many as they. */
+function podResourcesDefaults(spec: JsonOf<PodSpec>): JsonObject {
+  const resources = objectIn(spec, 'resources')
+  const [requests, stated] = [objectIn(resources, 'requests'), objectIn(resources, 'limits')]
+  if (Object.keys({ ...requests, ...stated }).length === 0) return resources
+  const only = (list: JsonObject, isTaken: (name: string) => boolean): JsonObject => Object.fromEntries(Object.entries(list).filter(([name]) => isTaken(name)))
+  const ofContainers = (bound: Bound): JsonObject => listOf(containersTotal(specOutline(spec), (container) => totalsOf(container.resources?.[bound])))
+  const limits = { ...only(ofContainers('limits'), (name) => name.startsWith('hugepages-') && !has(requests, name)), ...stated }
+  if (Object.keys(limits).length === 0) return resources
+  const wanted = { ...only(limits, isPodLevelResource), ...only(ofContainers('requests'), (name) => name === 'cpu' || name === 'memory'), ...requests }
+  return withFields(resources, { limits: sorted(limits), requests: Object.keys(wanted).length === 0 ? undefined : sorted(wanted) })
 }
 
 /** The template of a kind that makes Pods, under `spec.template`. */
@@ -62,28 +82,37 @@ function containerDefaults(container: JsonOf<Container>): JsonOf<Container> {
     terminationMessagePath: '/dev/termination-log', terminationMessagePolicy: 'File', imagePullPolicy: pullPolicy(stringIn(container, 'image')),
   })
   result = mapItems(result, 'ports', (port) => withDefaults(port, { protocol: 'TCP' }))
-  result = mapItems(result, 'env', (variable) => mapField(variable, 'valueFrom', sourceDefaults))
-  result = mapField(result, 'resources', (resources) => mapField(mapField(resources, 'limits', roundResources), 'requests', roundResources))
-  for (const probe of ['livenessProbe', 'readinessProbe', 'startupProbe'] as const) result = mapField(result, probe, probeDefaults)
+  result = mapItems(result, 'env', (variable) => mapField(variable, 'valueFrom', valueDefaults))
+  result = mapField(result, 'resources', roundBounds)
+  for (const probe of probeFields) result = mapField(result, probe, probeDefaults)
   return mapField(result, 'lifecycle', (lifecycle) => mapField(mapField(lifecycle, 'postStart', handlerDefaults), 'preStop', handlerDefaults))
 }
 
-/** `Always` for images without a tag or tagged `latest`. */
+// The grammar of an image's reference: `registry:5000/folder/name:tag@digest`. Source: the OCI distribution specification.
+const host = '(?:[a-zA-Z0-9]+(?:(?:\\.|-+)[a-zA-Z0-9]+)*|\\[[a-fA-F0-9:]+\\])(?::\\d+)?'
+const part = '[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*'
+const imageReference = new RegExp(`^(?<name>(?:${host}/)?${part}(?:/${part})*)(?::(?<tag>\\w[\\w.-]{0,127}))?(?<digest>@sha(?:256|384|512):[a-f0-9]{64,128})?$`)
+const imageNameMost = 255
+
+/** `Always` for images that are tagged `latest`, or have neither tag nor digest. */
 function pullPolicy(image: string): string {
-  if (image.includes('@')) return 'IfNotPresent'
-  const name = image.slice(image.lastIndexOf('/') + 1)
-  const tag = name.includes(':') ? name.slice(name.indexOf(':') + 1) : 'latest'
-  return tag === 'latest' ? 'Always' : 'IfNotPresent'
+  const { name, tag, digest } = imageReference.exec(image)?.groups ?? {}
+  const isLatest = name !== undefined && name.length <= imageNameMost && (tag === 'latest' || (tag === undefined && digest === undefined))
+  return isLatest ? 'Always' : 'IfNotPresent'
 }
 
 /** A field's or a resource's value as a variable or a file. */
-function sourceDefaults(source: JsonOf<Pick<EnvVarSource, 'fieldRef' | 'resourceFieldRef'>>): JsonObject {
+function downwardDefaults(source: JsonOf<Pick<EnvVarSource, 'fieldRef' | 'resourceFieldRef'>>): JsonObject {
   const fields = mapField(source, 'fieldRef', (ref) => withDefaults(ref, { apiVersion: 'v1' }))
   return mapField(fields, 'resourceFieldRef', (ref) => withDefaults(ref, { divisor: '0' }))
 }
 
+const valueDefaults = (source: JsonOf<EnvVarSource>): JsonObject => downwardDefaults(mapField(source, 'fileKeyRef', (ref) => withDefaults(ref, { optional: false })))
+
 /** Amounts as most are written: whole thousandths, in a form that has no shorter one. */
 const plainAmount = /^[1-9]\d{0,2}(?:m|[KMG]i)?$/
+
+const roundBounds = (resources: JsonOf<Pick<ResourceRequirements, Bound>>): JsonObject => mapField(mapField(resources, 'limits', roundResources), 'requests', roundResources)
 
 function roundResources(resources: JsonObject): JsonObject {
   if (Object.values(resources).every((value) => typeof value === 'string' && plainAmount.test(value))) return resources
@@ -108,44 +137,24 @@ function handlerDefaults(handler: JsonOf<Pick<Probe, 'httpGet'>>): JsonObject {
   return mapField(handler, 'httpGet', (get) => withDefaults(get, { path: '/', scheme: 'HTTP' }))
 }
 
-const defaultsBySource: readonly (readonly [keyof Volume, JsonObject])[] = [
-  ['secret', { defaultMode: fileMode }],
-  ['configMap', { defaultMode: fileMode }],
-  ['downwardAPI', { defaultMode: fileMode }],
-  ['projected', { defaultMode: fileMode }],
-  ['hostPath', { type: '' }],
-  ['iscsi', { iscsiInterface: 'default' }],
-  ['rbd', { pool: 'rbd', user: 'admin', keyring: '/etc/ceph/keyring' }],
-  ['azureDisk', { cachingMode: 'ReadWrite', fsType: 'ext4', readOnly: false, kind: 'Shared' }],
-  ['scaleIO', { storageMode: 'ThinProvisioned', fsType: 'xfs' }],
-]
+const writtenVolumes = ['secret', 'configMap', 'downwardAPI', 'projected'] as const
 
 function volumeDefaults(volume: JsonOf<Volume>): JsonOf<Volume> {
-  const { name: _name, ...sources } = volume
-  if (!Object.values(sources).some(isObject)) return withFields(volume, { emptyDir: {} })
-  let result = volume
-  for (const [source, defaults] of defaultsBySource) if (source in volume) result = mapField(result, source, (value) => withDefaults(value, defaults))
-  result = mapField(result, 'downwardAPI', (value) => mapItems(value, 'items', sourceDefaults))
+  if (!Object.values(volume).some(isObject)) return withFields(volume, { emptyDir: {} })
+  let result: JsonOf<Volume> = sourceDefaults(volume)
+  for (const source of writtenVolumes) result = mapField(result, source, (value) => withDefaults(value, { defaultMode: fileMode }))
+  result = mapField(result, 'downwardAPI', (value) => mapItems(value, 'items', downwardDefaults))
   result = mapField(result, 'projected', (value) => mapItems(value, 'sources', projectionDefaults))
-  return mapField(result, 'ephemeral', (value) => mapField(value, 'volumeClaimTemplate', (claim) => mapField(claim, 'spec', (spec) => withDefaults(spec, { volumeMode: 'Filesystem' }))))
+  result = mapField(result, 'image', (value) => withDefaults(value, { pullPolicy: pullPolicy(stringIn(value, 'reference')) }))
+  return mapField(result, 'ephemeral', (value) => mapField(value, 'volumeClaimTemplate', (claim) => mapField(claim, 'spec', claimSpecDefaults)))
+}
+
+/** The spec of a claim in a template. */
+export function claimSpecDefaults(spec: JsonOf<PersistentVolumeClaimSpec>): JsonObject {
+  return mapField(withDefaults(spec, { volumeMode: 'Filesystem' }), 'resources', roundBounds)
 }
 
 function projectionDefaults(source: JsonOf<VolumeProjection>): JsonOf<VolumeProjection> {
   const result = mapField(source, 'serviceAccountToken', (token) => withDefaults(token, { expirationSeconds: tokenLifeSeconds }))
-  return mapField(result, 'downwardAPI', (value) => mapItems(value, 'items', sourceDefaults))
-}
-
-/** The quality of service of a Pod: `Guaranteed`, `Burstable` or `BestEffort`. Source: concepts, Pod quality of service classes. */
-export function qualityOfService(spec: JsonOf<PodSpec>): string {
-  const containers = [...objectsIn(spec, 'containers'), ...objectsIn(spec, 'initContainers')]
-  const amount = (container: JsonOf<Container>, kind: 'limits' | 'requests', resource: string): string => stringIn(container, 'resources', kind, resource)
-  const isSet = (text: string): boolean => text !== '' && text !== '0'
-  const resources = ['cpu', 'memory']
-  const isBestEffort = containers.every((container) => resources.every((resource) => !isSet(amount(container, 'requests', resource)) && !isSet(amount(container, 'limits', resource))))
-  if (isBestEffort) return 'BestEffort'
-  const isGuaranteed = containers.every((container) => resources.every((resource) => {
-    const limit = amount(container, 'limits', resource)
-    return isSet(limit) && (amount(container, 'requests', resource) || limit) === limit
-  }))
-  return isGuaranteed ? 'Guaranteed' : 'Burstable'
+  return mapField(result, 'downwardAPI', (value) => mapItems(value, 'items', downwardDefaults))
 }

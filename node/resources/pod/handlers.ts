@@ -2,10 +2,10 @@
 import { has, numberIn, objectIn, objectsIn, stringIn, stringsIn, valueIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import { portName, portNumber } from '../../objects/names.ts'
-import type { FieldErrors } from '../field-errors.ts'
-import type { HTTPGetAction, Lifecycle, LifecycleHandler, Probe } from '../../objects/generated/core-v1.ts'
+import type { Container, HTTPGetAction, LifecycleHandler, Probe } from '../../objects/generated/core-v1.ts'
 import type { Json } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import type { FieldErrors } from '../field-errors.ts'
 
 const headerPattern = /^[-A-Za-z0-9]+$/
 const headerRule = "a valid HTTP header must consist of alphanumeric characters or '-' (e.g. 'X-Header-Name', regex used for validation is '[-A-Za-z0-9]+')"
@@ -45,27 +45,32 @@ function validateHandler(errors: FieldErrors, handler: JsonOf<Handler>, path: st
 }
 
 function validateSleep(errors: FieldErrors, seconds: number, path: string, graceSeconds: number): void {
-  if (seconds > 0 && seconds <= graceSeconds) return
-  errors.invalid(`${path}.sleep`, seconds, `must be greater than 0 and less than terminationGracePeriodSeconds (${graceSeconds}). Enable AllowPodLifecycleSleepActionZeroValue feature gate for zero sleep.`)
+  if (seconds >= 0 && seconds <= graceSeconds) return
+  errors.invalid(`${path}.sleep`, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${graceSeconds})`)
 }
 
-/** Checks the hooks of a container. */
-export function validateLifecycle(errors: FieldErrors, lifecycle: JsonOf<Lifecycle>, path: string, graceSeconds: number): void {
+/** The fields of a container that are probes. */
+export const probeFields = ['livenessProbe', 'readinessProbe', 'startupProbe'] as const
+
+const probeNumbers = ['initialDelaySeconds', 'timeoutSeconds', 'periodSeconds', 'successThreshold', 'failureThreshold'] as const
+
+/** Checks the hooks and probes of a container. */
+export function validateHandlers(errors: FieldErrors, container: JsonOf<Container>, path: string, graceSeconds: number): void {
   for (const hook of ['postStart', 'preStop'] as const) {
-    if (has(lifecycle, hook)) validateHandler(errors, objectIn(lifecycle, hook), `${path}.${hook}`, ['exec', 'httpGet', 'tcpSocket', 'sleep'], graceSeconds)
+    if (!has(container, 'lifecycle', hook)) continue
+    validateHandler(errors, objectIn(container, 'lifecycle', hook), `${path}.lifecycle.${hook}`, ['exec', 'httpGet', 'tcpSocket', 'sleep'], graceSeconds)
+  }
+  for (const probe of probeFields) {
+    if (has(container, probe)) validateProbe(errors, objectIn(container, probe), probe === 'readinessProbe', `${path}.${probe}`)
   }
 }
 
-/** Checks one probe of a container. */
-export function validateProbe(errors: FieldErrors, probe: JsonOf<Probe>, kind: 'livenessProbe' | 'readinessProbe' | 'startupProbe', path: string): void {
+function validateProbe(errors: FieldErrors, probe: JsonOf<Probe>, isReadiness: boolean, path: string): void {
   validateHandler(errors, probe, path, ['exec', 'httpGet', 'tcpSocket', 'grpc'], 0)
-  for (const field of ['initialDelaySeconds', 'timeoutSeconds', 'periodSeconds', 'successThreshold', 'failureThreshold'] as const) errors.nonNegative(`${path}.${field}`, numberIn(probe, field))
+  for (const field of probeNumbers) errors.nonNegative(`${path}.${field}`, numberIn(probe, field))
   const grace = numberIn(probe, 'terminationGracePeriodSeconds')
-  if (kind === 'readinessProbe') {
-    if (grace !== undefined) errors.invalid(`${path}.terminationGracePeriodSeconds`, grace, 'must not be set for readinessProbes')
-    return
-  }
   if (grace !== undefined && grace <= 0) errors.invalid(`${path}.terminationGracePeriodSeconds`, grace, 'must be greater than 0')
+  if (grace !== undefined && isReadiness) errors.invalid(`${path}.terminationGracePeriodSeconds`, grace, 'must not be set for readinessProbes')
   const successes = numberIn(probe, 'successThreshold') ?? 1
-  if (successes !== 1) errors.invalid(`${path}.successThreshold`, successes, 'must be 1')
+  if (successes !== 1 && !isReadiness) errors.invalid(`${path}.successThreshold`, successes, 'must be 1')
 }

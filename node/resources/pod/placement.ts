@@ -1,105 +1,138 @@
 // What is wrong with where a Pod wants to run: tolerations, affinity, spreading, scheduling gates. In the words of the
 // reference server. Which Node is chosen is the scheduler's work.
-import { has, isEqual, listIn, numberIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
-import { labelValueErrors, qualifiedName } from '../../objects/names.ts'
+import { has, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
+import { dotlessLabel, labelValueErrors, qualifiedName } from '../../objects/names.ts'
+import { checkWord } from '../field-checks.ts'
+import { validateLabelSelector } from '../label-selectors.ts'
 import { validateNodeSelector, validateTerm } from '../node-selectors.ts'
-import type { FieldErrors } from '../field-errors.ts'
-import type { NodeAffinity, NodeSelectorTerm, PodAffinityTerm, PodSpec, PreferredSchedulingTerm, TopologySpreadConstraint } from '../../objects/generated/core-v1.ts'
-import type { LabelSelector } from '../../objects/generated/meta-v1.ts'
+import type { PodAffinityTerm, PodSpec, TopologySpreadConstraint } from '../../objects/generated/core-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import type { FieldErrors } from '../field-errors.ts'
 
-const effects: readonly string[] = ['NoSchedule', 'PreferNoSchedule', 'NoExecute']
+const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute']
 const weightMost = 100
 
-/** Checks a LabelSelector object; handed in, because the kinds that own Pods use it as well. */
-export type SelectorCheck = (errors: FieldErrors, selector: JsonOf<LabelSelector>, path: string) => void
+/** The field with what an affinity demands. */
+export const demanded = 'requiredDuringSchedulingIgnoredDuringExecution'
+/** The field with what it prefers. */
+export const preferred = 'preferredDuringSchedulingIgnoredDuringExecution'
 
-/** Checks the tolerations of a Pod. */
-export function validateTolerations(errors: FieldErrors, spec: JsonOf<Pick<PodSpec, 'tolerations'>>, path: string): void {
-  for (const [at, toleration] of objectsIn(spec, 'tolerations').entries()) {
-    const own = `${path}.tolerations[${at}]`
-    const [key, operator, value, effect] = [stringIn(toleration, 'key'), stringIn(toleration, 'operator'), stringIn(toleration, 'value'), stringIn(toleration, 'effect')]
+/** Checks the tolerations of what stands at `path`, where they are called `field`. */
+export function validateTolerations(errors: FieldErrors, holder: JsonOf<Pick<PodSpec, 'tolerations'>>, path: string, field = 'tolerations'): void {
+  for (const [at, toleration] of objectsIn(holder, 'tolerations').entries()) {
+    const own = `${path}.${field}[${at}]`
+    const [key, operator] = [stringIn(toleration, 'key'), stringIn(toleration, 'operator')]
+    const [value, effect] = [stringIn(toleration, 'value'), stringIn(toleration, 'effect')]
     if (key !== '') errors.each(`${own}.key`, key, qualifiedName(key))
-    if (key === '' && operator !== 'Exists') errors.invalid(`${own}.operator`, operator, 'operator must be Exists when `key` is empty, which means "match all values and all keys"')
-    if (has(toleration, 'tolerationSeconds') && effect !== 'NoExecute') errors.invalid(`${own}.effect`, effect, "effect must be 'NoExecute' when `tolerationSeconds` is set")
-    if (operator === '' || operator === 'Equal') errors.each(`${own}.operator`, value, labelValueErrors(value))
-    else if (operator === 'Exists') {
-      if (value !== '') errors.invalid(`${own}.operator`, value, "value must be empty when `operator` is 'Exists'")
-    } else errors.notSupported(`${own}.operator`, operator, ['Equal', 'Exists'])
-    if (effect !== '' && !effects.includes(effect)) errors.notSupported(`${own}.effect`, effect, effects)
+    else if (operator !== 'Exists') {
+      errors.invalid(`${own}.operator`, operator, 'operator must be Exists when `key` is empty, which means "match all values and all keys"')
+    }
+    if (has(toleration, 'tolerationSeconds') && effect !== 'NoExecute') {
+      errors.invalid(`${own}.effect`, effect, "effect must be 'NoExecute' when `tolerationSeconds` is set")
+    }
+    if (operator === '' || operator === 'Equal') {
+      const wrong = labelValueErrors(value)
+      if (wrong.length > 0) errors.invalid(`${own}.operator`, value, wrong.join(';'))
+    } else if (operator !== 'Exists') errors.notSupported(`${own}.operator`, operator, ['Equal', 'Exists'])
+    else if (value !== '') errors.invalid(`${own}.operator`, value, "value must be empty when `operator` is 'Exists'")
+    if (effect !== '') checkWord(errors, `${own}.effect`, effect, effects)
   }
 }
 
-function validateWeight(errors: FieldErrors, preference: JsonOf<Pick<PreferredSchedulingTerm, 'weight'>>, path: string): void {
-  const weight = numberIn(preference, 'weight') ?? 0
-  if (weight < 1 || weight > weightMost) errors.invalid(`${path}.weight`, weight, 'must be in the range 1-100')
+function validateWeight(errors: FieldErrors, weight: number | undefined, path: string): void {
+  if (weight === undefined || weight < 1 || weight > weightMost) errors.invalid(`${path}.weight`, weight ?? 0, 'must be in the range 1-100')
 }
 
-function validateNodeAffinity(errors: FieldErrors, affinity: JsonOf<NodeAffinity>, path: string): void {
-  const needed = 'requiredDuringSchedulingIgnoredDuringExecution'
-  if (has(affinity, needed)) validateNodeSelector(errors, objectIn(affinity, needed), `${path}.${needed}`)
-  const wanted = 'preferredDuringSchedulingIgnoredDuringExecution'
-  for (const [at, preference] of objectsIn(affinity, wanted).entries()) {
-    validateWeight(errors, preference, `${path}.${wanted}[${at}]`)
-    validateTerm(errors, objectIn(preference, 'preference'), `${path}.${wanted}[${at}].preference`)
+/** A term of the Pod's affinity to other Pods, and where it stands. */
+export interface PlacedTerm {
+  readonly term: JsonOf<PodAffinityTerm>
+  readonly path: string
+  /** Of a preference. */
+  readonly weight?: { readonly value: number | undefined; readonly path: string }
+}
+
+/** All such terms of the spec that stands at `path`. */
+export function* podAffinityTerms(spec: JsonOf<PodSpec>, path: string): Iterable<PlacedTerm> {
+  for (const kind of ['podAffinity', 'podAntiAffinity'] as const) {
+    const own = `${path}.affinity.${kind}`
+    for (const [at, term] of objectsIn(spec, 'affinity', kind, demanded).entries()) yield { term, path: `${own}.${demanded}[${at}]` }
+    for (const [at, preference] of objectsIn(spec, 'affinity', kind, preferred).entries()) {
+      const weight = { value: numberIn(preference, 'weight'), path: `${own}.${preferred}[${at}]` }
+      yield { term: objectIn(preference, 'podAffinityTerm'), path: `${weight.path}.podAffinityTerm`, weight }
+    }
   }
 }
 
-function validatePodTerm(errors: FieldErrors, term: JsonOf<PodAffinityTerm>, path: string, checkSelector: SelectorCheck): void {
-  checkSelector(errors, objectIn(term, 'labelSelector'), `${path}.labelSelector`)
-  checkSelector(errors, objectIn(term, 'namespaceSelector'), `${path}.namespaceSelector`)
-  if (stringsIn(term, 'matchLabelKeys').length > 0 && !has(term, 'labelSelector')) errors.forbidden(`${path}.matchLabelKeys`, 'must not be specified when labelSelector is not set')
-  const key = stringIn(term, 'topologyKey')
-  if (key === '') errors.required(`${path}.topologyKey`, 'can not be empty')
-  errors.each(`${path}.topologyKey`, key, qualifiedName(key))
+/**
+ * Checks the keys of labels whose values a selector takes from the Pod itself. A new Pod has them in its selector already, once:
+ * a second mention is the user's own.
+ */
+function validateLabelKeys(errors: FieldErrors, term: JsonOf<Pick<PodAffinityTerm, 'labelSelector' | 'matchLabelKeys' | 'mismatchLabelKeys'>>, path: string): void {
+  for (const field of ['matchLabelKeys', 'mismatchLabelKeys'] as const) {
+    const keys = stringsIn(term, field)
+    if (keys.length > 0 && !has(term, 'labelSelector')) errors.forbidden(`${path}.${field}`, 'must not be specified when labelSelector is not set')
+    else for (const [at, key] of keys.entries()) errors.each(`${path}.${field}[${at}]`, key, qualifiedName(key))
+  }
+  const places = new Map(stringsIn(term, 'matchLabelKeys').map((key, at) => [key, at]))
+  const mentioned = new Set(Object.keys(objectIn(term, 'labelSelector', 'matchLabels')))
+  for (const expression of objectsIn(term, 'labelSelector', 'matchExpressions')) {
+    const key = stringIn(expression, 'key')
+    if (places.has(key) && mentioned.has(key)) errors.invalid(`${path}[${places.get(key)}]`, key, 'exists in both matchLabelKeys and labelSelector')
+    mentioned.add(key)
+  }
+  const mismatching = new Set(stringsIn(term, 'mismatchLabelKeys'))
+  for (const [at, key] of stringsIn(term, 'matchLabelKeys').entries()) {
+    if (mismatching.has(key)) errors.invalid(`${path}.matchLabelKeys[${at}]`, key, 'exists in both matchLabelKeys and mismatchLabelKeys')
+  }
 }
 
 /** Checks the affinity of a Pod. */
-export function validateAffinity(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string, checkSelector: SelectorCheck): void {
-  const affinity = objectIn(spec, 'affinity')
-  validateNodeAffinity(errors, objectIn(affinity, 'nodeAffinity'), `${path}.affinity.nodeAffinity`)
-  for (const kind of ['podAffinity', 'podAntiAffinity'] as const) {
-    const own = `${path}.affinity.${kind}`
-    const needed = 'requiredDuringSchedulingIgnoredDuringExecution'
-    for (const [at, term] of objectsIn(affinity, kind, needed).entries()) validatePodTerm(errors, term, `${own}.${needed}[${at}]`, checkSelector)
-    const wanted = 'preferredDuringSchedulingIgnoredDuringExecution'
-    for (const [at, preference] of objectsIn(affinity, kind, wanted).entries()) {
-      validateWeight(errors, preference, `${own}.${wanted}[${at}]`)
-      validatePodTerm(errors, objectIn(preference, 'podAffinityTerm'), `${own}.${wanted}[${at}].podAffinityTerm`, checkSelector)
-    }
+export function validateAffinity(errors: FieldErrors, spec: JsonOf<PodSpec>, specPath: string): void {
+  if (!has(spec, 'affinity')) return
+  const toNodes = objectIn(spec, 'affinity', 'nodeAffinity')
+  if (has(toNodes, demanded)) validateNodeSelector(errors, objectIn(toNodes, demanded), `${specPath}.affinity.nodeAffinity.${demanded}`)
+  for (const [at, preference] of objectsIn(toNodes, preferred).entries()) {
+    const own = `${specPath}.affinity.nodeAffinity.${preferred}[${at}]`
+    validateWeight(errors, numberIn(preference, 'weight'), own)
+    validateTerm(errors, objectIn(preference, 'preference'), `${own}.preference`, 'preferred')
+  }
+  for (const { term, path, weight } of podAffinityTerms(spec, specPath)) {
+    if (weight !== undefined) validateWeight(errors, weight.value, weight.path)
+    validateLabelSelector(errors, objectIn(term, 'labelSelector'), `${path}.labelSelector`)
+    validateLabelSelector(errors, objectIn(term, 'namespaceSelector'), `${path}.namespaceSelector`)
+    for (const name of stringsIn(term, 'namespaces')) errors.each(`${path}.namespace`, name, dotlessLabel(name))
+    validateLabelKeys(errors, term, path)
+    const key = stringIn(term, 'topologyKey')
+    if (key === '') errors.required(`${path}.topologyKey`, 'can not be empty')
+    errors.each(`${path}.topologyKey`, key, qualifiedName(key))
   }
 }
+
+const pairOf = (constraint: JsonOf<TopologySpreadConstraint>): string => `{${stringIn(constraint, 'topologyKey')}, ${stringIn(constraint, 'whenUnsatisfiable')}}`
 
 /** Checks the spreading constraints of a Pod. */
-export function validateSpreading(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string, checkSelector: SelectorCheck): void {
-  const pairOf = (constraint: JsonOf<TopologySpreadConstraint>): string => `{${stringIn(constraint, 'topologyKey')}, ${stringIn(constraint, 'whenUnsatisfiable')}}`
-  const last = new Map(objectsIn(spec, 'topologySpreadConstraints').map((constraint, at) => [pairOf(constraint), at]))
-  for (const [at, constraint] of objectsIn(spec, 'topologySpreadConstraints').entries()) {
+export function validateSpreading(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string): void {
+  const constraints = objectsIn(spec, 'topologySpreadConstraints')
+  const last = new Map(constraints.map((constraint, at) => [pairOf(constraint), at]))
+  for (const [at, constraint] of constraints.entries()) {
     const own = `${path}.topologySpreadConstraints[${at}]`
     const when = stringIn(constraint, 'whenUnsatisfiable')
-    const skew = numberIn(constraint, 'maxSkew') ?? 0
+    const [skew, domains] = [numberIn(constraint, 'maxSkew') ?? 0, numberIn(constraint, 'minDomains')]
     if (skew <= 0) errors.invalid(`${own}.maxSkew`, skew, 'must be greater than zero')
     if (stringIn(constraint, 'topologyKey') === '') errors.required(`${own}.topologyKey`, 'can not be empty')
-    if (!['DoNotSchedule', 'ScheduleAnyway'].includes(when)) errors.notSupported(`${own}.whenUnsatisfiable`, when, ['DoNotSchedule', 'ScheduleAnyway'])
+    checkWord(errors, `${own}.whenUnsatisfiable`, when, ['DoNotSchedule', 'ScheduleAnyway'])
     // The earlier one of two equal constraints is named.
     if (last.get(pairOf(constraint)) !== at) errors.duplicate(`${own}.{topologyKey, whenUnsatisfiable}`, pairOf(constraint))
-    validateMinDomains(errors, constraint, when, own)
+    if (domains !== undefined && domains <= 0) errors.invalid(`${own}.minDomains`, domains, 'must be greater than zero')
+    if (domains !== undefined && when !== 'DoNotSchedule') {
+      errors.invalid(`${own}.minDomains`, domains, `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${when}`)
+    }
     for (const policy of ['nodeAffinityPolicy', 'nodeTaintsPolicy'] as const) {
-      if (has(constraint, policy)) errors.oneOf(`${own}.${policy}`, stringIn(constraint, policy), ['Honor', 'Ignore'])
+      if (has(constraint, policy)) checkWord(errors, `${own}.${policy}`, stringIn(constraint, policy), ['Honor', 'Ignore'])
     }
-    for (const [index, key] of stringsIn(constraint, 'matchLabelKeys').entries()) {
-      errors.each(`${own}.matchLabelKeys[${index}]`, key, qualifiedName(key))
-      if (has(constraint, 'labelSelector', 'matchLabels', key)) errors.invalid(`${own}.matchLabelKeys[${index}]`, key, 'exists in both matchLabelKeys and labelSelector')
-    }
-    checkSelector(errors, objectIn(constraint, 'labelSelector'), `${own}.labelSelector`)
+    validateLabelKeys(errors, constraint, own)
+    validateLabelSelector(errors, objectIn(constraint, 'labelSelector'), `${own}.labelSelector`)
   }
-}
-
-function validateMinDomains(errors: FieldErrors, constraint: JsonOf<TopologySpreadConstraint>, when: string, path: string): void {
-  const least = numberIn(constraint, 'minDomains')
-  if (least === undefined) return
-  if (least <= 0) errors.invalid(`${path}.minDomains`, least, 'must be greater than zero')
-  else if (when !== 'DoNotSchedule') errors.invalid(`${path}.minDomains`, least, `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${when}`)
 }
 
 /** Checks readiness gates and scheduling gates. */
@@ -115,27 +148,4 @@ export function validateGates(errors: FieldErrors, spec: JsonOf<PodSpec>, path: 
     if (seen.has(name)) errors.duplicate(`${path}.schedulingGates[${at}]`, name)
     seen.add(name)
   }
-}
-
-/** The spec with the node selector and the node affinity of the one before, where it does no more than narrow them. Source: Pod Scheduling Readiness. */
-export function withoutNarrowing(spec: JsonOf<PodSpec>, before: JsonOf<PodSpec>): JsonOf<PodSpec> {
-  const [selector, known] = [objectIn(spec, 'nodeSelector'), objectIn(before, 'nodeSelector')]
-  const [affinity, knownAffinity] = [objectIn(spec, 'affinity', 'nodeAffinity'), objectIn(before, 'affinity', 'nodeAffinity')]
-  const keepsSelector = Object.entries(known).every(([key, value]) => selector[key] === value)
-  return withFields(spec, {
-    nodeSelector: keepsSelector ? known : selector,
-    affinity: withFields(objectIn(spec, 'affinity'), { nodeAffinity: keepsTerms(affinity, knownAffinity) ? knownAffinity : affinity }),
-  })
-}
-
-/** Terms are alternatives: another one would widen the choice, and so would the first condition of a term that matches nothing. Preferences are free. */
-function keepsTerms(affinity: JsonOf<NodeAffinity>, before: JsonOf<NodeAffinity>): boolean {
-  const termsOf = (of: JsonOf<NodeAffinity>): readonly JsonOf<NodeSelectorTerm>[] => objectsIn(of, 'requiredDuringSchedulingIgnoredDuringExecution', 'nodeSelectorTerms')
-  const lists = ['matchExpressions', 'matchFields'] as const
-  const isEmpty = (term: JsonOf<NodeSelectorTerm>): boolean => lists.every((list) => listIn(term, list).length === 0)
-  const [terms, known] = [termsOf(affinity), termsOf(before)]
-  return known.length === 0 || (terms.length === known.length && known.every((old, at) => {
-    const term = terms[at] ?? {}
-    return isEmpty(old) ? isEmpty(term) : lists.every((list) => isEqual(listIn(term, list).slice(0, listIn(old, list).length), listIn(old, list)))
-  }))
 }

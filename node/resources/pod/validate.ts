@@ -1,136 +1,174 @@
-// What is wrong with the spec of a Pod or of a template, in the words of the reference server. The order of the checks is
-// the order of the causes that a client sees. Source: the Kubernetes API reference, PodSpec; checked against recorded answers.
-import { has, isEqual, isTrue, mapItems, numberIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
-import { between, dnsSubdomain, dotlessLabel } from '../../objects/names.ts'
-import { byValue } from '../../objects/patch/identity.ts'
-import { isIp, notAnIp } from '../addresses.ts'
-import { goStrings, verbatim } from '../field-errors.ts'
-import { validateLabelSelector } from '../label-selectors.ts'
+// What is wrong with a Pod or with a template of Pods, in the words of the reference server. The order of the checks is
+// the order of the causes that a client sees. Source: the Kubernetes API reference, PodSpec.
+import { has, isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
+import { between, dnsSubdomain, dotlessLabel, tooLong } from '../../objects/names.ts'
+import { isMirrorPod } from '../../objects/pods/references.ts'
+import { validateIp } from '../address-checks.ts'
 import { nameServersMost, searchDomainsMost } from '../limits.ts'
-import { validateLabels } from '../metadata.ts'
-import { validateContainers } from './containers.ts'
-import { validateAffinity, validateGates, validateSpreading, validateTolerations, withoutNarrowing } from './placement.ts'
-import { validatePodSecurity } from './security.ts'
+import { validateAnnotations, validateLabels } from '../metadata.ts'
+import { validatePodAnnotations } from './annotations.ts'
+import { validateContainers, validateImageText } from './containers.ts'
+import { validateEnvFiles } from './environment.ts'
+import { everyContainer, lastingLists } from './every-container.ts'
+import { hostnameOverrideMostBytes, searchListMostBytes } from './limits.ts'
+import { validateAffinity, validateGates, validateSpreading, validateTolerations } from './placement.ts'
+import { validateProfilesAgree } from './profiles.ts'
+import { validatePodClaims, validatePodResources, validateResources } from './resources.ts'
+import { validateOwnUsers, validatePodSecurity } from './security.ts'
 import { validateVolumes } from './volumes.ts'
-import type { FieldErrors } from '../field-errors.ts'
-import type { Pod, PodSpec, Toleration } from '../../objects/generated/core-v1.ts'
+import { validateHostProcesses, validateSystem } from './windows.ts'
+import type { Pod, PodSpec, PodTemplateSpec } from '../../objects/generated/core-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import type { FieldErrors } from '../field-errors.ts'
 
-const restartPolicies: readonly string[] = ['Always', 'OnFailure', 'Never']
-const dnsPolicies: readonly string[] = ['ClusterFirstWithHostNet', 'ClusterFirst', 'Default', 'None']
-const deadlineMost = 2 ** 31 - 1
+const restartPolicies = ['Always', 'OnFailure', 'Never']
+const dnsPolicies = ['ClusterFirstWithHostNet', 'ClusterFirst', 'Default', 'None']
 
-/** Checks a spec after its defaults. */
-export function validatePodSpec(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string, owner: 'pod' | 'template'): void {
-  const volumes = validateVolumes(errors, spec, path)
-  const graceSeconds = numberIn(spec, 'terminationGracePeriodSeconds') ?? 0
-  validateContainers(errors, spec, path, { volumes, isHostNetwork: isTrue(spec, 'hostNetwork'), isTemplate: owner === 'template', graceSeconds })
-  if (owner === 'pod' || objectsIn(spec, 'containers').length > 0) validatePolicies(errors, spec, path)
-  validateLabels(errors, objectIn(spec, 'nodeSelector'), `${path}.nodeSelector`)
-  validatePodSecurity(errors, spec, path)
-  validateAffinity(errors, spec, path, validateLabelSelector)
-  validateDns(errors, spec, path)
-  validateGates(errors, spec, path)
-  validateSpreading(errors, spec, path, validateLabelSelector)
-  validateNames(errors, spec, path)
-  validateDeadline(errors, spec, path)
-  validateTolerations(errors, spec, path)
-  validateAliases(errors, spec, path)
-  validateSystem(errors, spec, path)
+/** The largest `activeDeadlineSeconds`. */
+export const deadlineMost = 2 ** 31 - 1
+
+/** Checks a template, which stands at `path`, after its defaults. */
+export function validatePodTemplate(errors: FieldErrors, template: JsonOf<PodTemplateSpec>, path: string): void {
+  const spec = objectIn(template, 'spec')
+  const annotations = objectIn(template, 'metadata', 'annotations')
+  validateLabels(errors, objectIn(template, 'metadata', 'labels'), `${path}.labels`)
+  validateAnnotations(errors, annotations, `${path}.annotations`)
+  validatePodAnnotations(errors, annotations, spec, `${path}.annotations`)
+  validateSpec(errors, spec, `${path}.spec`, undefined)
+  validateProfilesAgree(errors, annotations, spec, `${path}.spec`, 'template')
+  if (has(spec, 'ephemeralContainers')) errors.forbidden(`${path}.spec.ephemeralContainers`, 'ephemeral containers not allowed in pod template')
 }
 
-function validatePolicies(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string): void {
+/** Checks the spec of a Pod after its defaults, whether the Pod is new or not. */
+export function validatePodSpec(errors: FieldErrors, pod: JsonOf<Pod>): void {
+  const spec = objectIn(pod, 'spec')
+  if (isMirrorPod(pod) && has(spec, 'resourceClaims')) errors.forbidden('[]', 'static pods do not support resource claims')
+  validateSpec(errors, spec, 'spec', stringIn(pod, 'metadata', 'name'))
+  if (stringIn(spec, 'serviceAccountName') === '') forbidTokens(errors, spec)
+  for (const list of lastingLists) {
+    for (const [at, container] of objectsIn(spec, list).entries()) validateImageText(errors, container, `spec.${list}[${at}]`)
+  }
+}
+
+/** Checks a new Pod. */
+export function validateNewPod(errors: FieldErrors, pod: JsonOf<Pod>): void {
+  const spec = objectIn(pod, 'spec')
+  const annotations = objectIn(pod, 'metadata', 'annotations')
+  validatePodAnnotations(errors, annotations, spec, 'metadata.annotations')
+  validatePodSpec(errors, pod)
+  if (has(spec, 'ephemeralContainers')) errors.forbidden('spec.ephemeralContainers', 'cannot be set on create')
+  if (has(spec, 'schedulingGates') && stringIn(spec, 'nodeName') !== '') {
+    errors.forbidden('spec.nodeName', 'cannot be set until all schedulingGates have been cleared')
+  }
+  validateProfilesAgree(errors, annotations, spec, 'spec', 'pod')
+}
+
+function forbidTokens(errors: FieldErrors, spec: JsonOf<PodSpec>): void {
+  for (const [at, volume] of objectsIn(spec, 'volumes').entries()) {
+    for (const [index, source] of objectsIn(volume, 'projected', 'sources').entries()) {
+      if (!has(source, 'serviceAccountToken')) continue
+      errors.forbidden(`spec.volumes[${at}].projected.sources[${index}].serviceAccountToken`, 'must not be specified when serviceAccountName is not set')
+    }
+  }
+}
+
+/** A template has no `podName`. */
+function validateSpec(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string, podName: string | undefined): void {
+  const containers = everyContainer(spec, path)
+  const volumes = validateVolumes(errors, spec, path, podName)
+  const claims = validatePodClaims(errors, spec, path)
+  validateContainers(errors, path, { spec, volumes, claims })
+  validatePodResources(errors, spec, path, claims)
+  if (isTrue(spec, 'hostNetwork')) validateHostNetworkPorts(errors, spec, path, podName === undefined)
   errors.oneOf(`${path}.restartPolicy`, stringIn(spec, 'restartPolicy'), restartPolicies)
   errors.oneOf(`${path}.dnsPolicy`, stringIn(spec, 'dnsPolicy'), dnsPolicies)
-}
-
-function validateNames(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string): void {
-  for (const field of ['serviceAccountName', 'nodeName', 'priorityClassName', 'runtimeClassName'] as const) {
-    const name = stringIn(spec, field)
-    if (name !== '') errors.each(`${path}.${field}`, name, dnsSubdomain(name))
-  }
-  for (const field of ['hostname', 'subdomain'] as const) {
-    const name = stringIn(spec, field)
-    if (name !== '') errors.each(`${path}.${field}`, name, dotlessLabel(name))
-  }
-}
-
-function validateDeadline(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string): void {
+  validateLabels(errors, objectIn(spec, 'nodeSelector'), `${path}.nodeSelector`)
+  validatePodSecurity(errors, spec, path)
+  validateAffinity(errors, spec, path)
+  validateDns(errors, spec, `${path}.dnsConfig`)
+  validateGates(errors, spec, path)
+  validateSpreading(errors, spec, path)
+  validateHostProcesses(errors, spec, path, containers)
+  validateOwnUsers(errors, spec, path, containers)
+  if (has(spec, 'hostnameOverride')) validateHostnameOverride(errors, spec, `${path}.hostnameOverride`)
+  validateNames(errors, spec, path, ['serviceAccountName', 'nodeName'], dnsSubdomain)
   const seconds = numberIn(spec, 'activeDeadlineSeconds')
   if (seconds !== undefined && (seconds < 1 || seconds > deadlineMost)) errors.invalid(`${path}.activeDeadlineSeconds`, seconds, between(1, deadlineMost))
+  validateNames(errors, spec, path, ['hostname', 'subdomain'], dotlessLabel)
+  validateTolerations(errors, spec, path)
+  validateAliases(errors, spec, path)
+  validateNames(errors, spec, path, ['priorityClassName', 'runtimeClassName'], dnsSubdomain)
+  if (has(spec, 'preemptionPolicy')) errors.oneOf(`${path}.preemptionPolicy`, stringIn(spec, 'preemptionPolicy'), ['PreemptLowerPriority', 'Never'])
+  if (has(spec, 'overhead')) validateResources(errors, { limits: spec.overhead }, `${path}.overhead`)
+  validateSystem(errors, spec, path, containers)
+  validateEnvFiles(errors, spec, containers)
+}
+
+function validateNames(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string, fields: readonly (keyof PodSpec)[], check: typeof dnsSubdomain): void {
+  for (const field of fields) {
+    const name = spec[field]
+    if (typeof name === 'string') errors.each(`${path}.${field}`, name, check(name))
+  }
+}
+
+/** In a template the ports of the Node may be missing: each Pod that is made of it gets its own. */
+function validateHostNetworkPorts(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string, isTemplate: boolean): void {
+  for (const [at, container] of objectsIn(spec, 'containers').entries()) {
+    for (const [index, port] of objectsIn(container, 'ports').entries()) {
+      const host = numberIn(port, 'hostPort') ?? 0
+      if (host === (numberIn(port, 'containerPort') ?? 0) || (isTemplate && host === 0)) continue
+      errors.invalid(`${path}.containers[${at}].ports[${index}].hostPort`, host, 'must match `containerPort` when `hostNetwork` is true')
+    }
+  }
+}
+
+function validateHostnameOverride(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string): void {
+  const name = stringIn(spec, 'hostnameOverride')
+  for (const field of ['setHostnameAsFQDN', 'hostNetwork'] as const) {
+    if (isTrue(spec, field)) errors.forbidden(path, `may not be specified when ${field} is true`)
+  }
+  if (name.length > hostnameOverrideMostBytes) errors.tooManyBytes(path, hostnameOverrideMostBytes)
+  errors.each(path, name, dnsSubdomain(name))
 }
 
 function validateAliases(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string): void {
   for (const [at, alias] of objectsIn(spec, 'hostAliases').entries()) {
-    if (!isIp(stringIn(alias, 'ip'))) errors.invalid(`${path}.hostAliases[${at}].ip`, stringIn(alias, 'ip'), notAnIp)
-    for (const [index, name] of stringsIn(alias, 'hostnames').entries()) errors.each(`${path}.hostAliases[${at}].hostnames[${index}]`, name, dnsSubdomain(name))
+    const own = `${path}.hostAliases[${at}]`
+    validateIp(errors, `${own}.ip`, stringIn(alias, 'ip'))
+    for (const [index, name] of stringsIn(alias, 'hostnames').entries()) errors.each(`${own}.hostnames[${index}]`, name, dnsSubdomain(name))
   }
+}
+
+const searchLabel = '_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?'
+const searchDomain = `${searchLabel}(\\.${searchLabel})*`
+const searchPattern = new RegExp(`^${searchDomain}$`)
+const searchRule = "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an "
+  + `alphanumeric character (e.g. 'example.com', regex used for validation is '${searchDomain}')`
+const domainLengthMost = 253
+
+/** A domain to search in may have underscores, as those of SRV records do. */
+function searchDomainErrors(domain: string): readonly string[] {
+  return [...(domain.length > domainLengthMost ? [tooLong(domainLengthMost)] : []), ...(searchPattern.test(domain) ? [] : [searchRule])]
 }
 
 function validateDns(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string): void {
   const config = objectIn(spec, 'dnsConfig')
-  const own = `${path}.dnsConfig`
+  const [servers, searches] = [stringsIn(config, 'nameservers'), stringsIn(config, 'searches')]
   if (stringIn(spec, 'dnsPolicy') === 'None') {
-    if (!has(spec, 'dnsConfig')) return errors.required(own, 'must provide `dnsConfig` when `dnsPolicy` is None')
-    if (stringsIn(config, 'nameservers').length === 0) return errors.required(`${own}.nameservers`, 'must provide at least one DNS nameserver when `dnsPolicy` is None')
+    if (!has(spec, 'dnsConfig')) return errors.required(path, 'must provide `dnsConfig` when `dnsPolicy` is None')
+    if (servers.length === 0) return errors.required(`${path}.nameservers`, 'must provide at least one DNS nameserver when `dnsPolicy` is None')
   }
-  const servers = stringsIn(config, 'nameservers')
-  if (servers.length > nameServersMost) errors.invalid(`${own}.nameservers`, verbatim(goStrings(servers)), `must not have more than ${nameServersMost} nameservers`)
-  for (const [at, server] of servers.entries()) if (!isIp(server)) errors.invalid(`${own}.nameservers[${at}]`, server, notAnIp)
-  const searches = stringsIn(config, 'searches')
-  if (searches.length > searchDomainsMost) errors.invalid(`${own}.searches`, verbatim(goStrings(searches)), `must not have more than ${searchDomainsMost} search paths`)
-  for (const [at, search] of searches.entries()) errors.each(`${own}.searches[${at}]`, search, dnsSubdomain(search.replace(/\.$/, '')))
-  for (const [at, option] of objectsIn(config, 'options').entries()) if (stringIn(option, 'name') === '') errors.required(`${own}.options[${at}]`, 'must not be empty')
-}
-
-function validateSystem(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string): void {
-  if (!has(spec, 'os')) return
-  const name = stringIn(spec, 'os', 'name')
-  if (name === '') errors.required(`${path}.os.name`, 'cannot be empty')
-  else if (!['linux', 'windows'].includes(name)) errors.notSupported(`${path}.os`, name, ['linux', 'windows'])
-}
-
-const changeable = 'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)'
-
-/** Checks what an update changes: almost everything of a Pod is fixed once it exists. */
-export function validatePodUpdate(errors: FieldErrors, pod: JsonOf<Pod>, old: JsonOf<Pod>): void {
-  const spec = objectIn(pod, 'spec')
-  const before = objectIn(old, 'spec')
-  for (const list of ['containers', 'initContainers'] as const) {
-    if (objectsIn(spec, list).length !== objectsIn(before, list).length) return errors.forbidden(`spec.${list}`, 'pod updates may not add or remove containers')
+  if (servers.length > nameServersMost) errors.invalid(`${path}.nameservers`, servers, `must not have more than ${nameServersMost} nameservers`)
+  for (const [at, server] of servers.entries()) validateIp(errors, `${path}.nameservers[${at}]`, server)
+  if (searches.length > searchDomainsMost) errors.invalid(`${path}.searches`, searches, `must not have more than ${searchDomainsMost} search paths`)
+  if (searches.join(' ').length > searchListMostBytes) {
+    errors.invalid(`${path}.searches`, searches, `must not have more than ${searchListMostBytes} characters (including spaces) in the search list`)
   }
-  for (const list of ['containers', 'initContainers'] as const) {
-    for (const [at, container] of objectsIn(spec, list).entries()) {
-      if (stringIn(container, 'image').trim() === '') errors.required(`spec.${list}[${at}].image`)
-    }
+  for (const [at, search] of searches.entries()) {
+    const domain = search.replace(/\.$/, '')
+    if (search !== '.') errors.each(`${path}.searches[${at}]`, domain, searchDomainErrors(domain))
   }
-  validateDeadlineChange(errors, numberIn(spec, 'activeDeadlineSeconds'), numberIn(before, 'activeDeadlineSeconds'))
-  if (spec !== before && !isEqual(fixedPart(spec, before), fixedPart(before, before))) errors.forbidden('spec', changeable)
-}
-
-function validateDeadlineChange(errors: FieldErrors, seconds: number | undefined, before: number | undefined): void {
-  const path = 'spec.activeDeadlineSeconds'
-  if (seconds !== undefined) {
-    if (seconds < 0 || seconds > deadlineMost) errors.invalid(path, seconds, between(0, deadlineMost))
-    else if (before !== undefined && before < seconds) errors.invalid(path, seconds, 'must be less than or equal to previous value')
-  } else if (before !== undefined) {
-    errors.invalid(path, null, 'must not update from a positive integer to nil value')
+  for (const [at, option] of objectsIn(config, 'options').entries()) {
+    if (stringIn(option, 'name') === '') errors.required(`${path}.options[${at}]`, 'must not be empty')
   }
-}
-
-/** The spec with everything replaced that an update may change. */
-function fixedPart(spec: JsonOf<PodSpec>, before: JsonOf<PodSpec>): JsonOf<PodSpec> {
-  // How long one holds may change.
-  const textOf = (toleration: JsonOf<Toleration>): string => byValue(withFields(toleration, { tolerationSeconds: undefined }))
-  const tolerations = new Set(objectsIn(spec, 'tolerations').map(textOf))
-  const keepsTolerations = objectsIn(before, 'tolerations').every((known) => tolerations.has(textOf(known)))
-  const gates = new Set(objectsIn(before, 'schedulingGates').map(byValue))
-  const keepsGates = objectsIn(spec, 'schedulingGates').every((gate) => gates.has(byValue(gate)))
-  const wasNegative = (numberIn(before, 'terminationGracePeriodSeconds') ?? 0) < 0 && numberIn(spec, 'terminationGracePeriodSeconds') === 1
-  let fixed = withFields(spec, { activeDeadlineSeconds: before.activeDeadlineSeconds })
-  for (const list of ['containers', 'initContainers'] as const) fixed = mapItems(fixed, list, (container) => withFields(container, { image: undefined }))
-  if (keepsTolerations) fixed = withFields(fixed, { tolerations: before.tolerations })
-  if (objectsIn(before, 'schedulingGates').length > 0) fixed = withoutNarrowing(fixed, before)
-  if (keepsGates) fixed = withFields(fixed, { schedulingGates: before.schedulingGates })
-  return wasNegative ? withFields(fixed, { terminationGracePeriodSeconds: before.terminationGracePeriodSeconds }) : fixed
 }

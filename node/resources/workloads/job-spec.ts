@@ -5,8 +5,7 @@ import { qualifiedName } from '../../objects/names.ts'
 import { parseIndexes } from '../../objects/pods/indexes.ts'
 import { verbatim } from '../field-errors.ts'
 import { indexedParallelismMost, successPolicyRulesMost } from '../limits.ts'
-import { validateAnnotations, validateLabels } from '../metadata.ts'
-import { validatePodSpec } from '../pod/validate.ts'
+import { validatePodTemplate } from '../pod/validate.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import type { JobSpec, PodFailurePolicyOnExitCodesRequirement, PodFailurePolicyRule, SuccessPolicyRule } from '../../objects/generated/batch-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -56,9 +55,7 @@ function validateMode(errors: FieldErrors, spec: JsonOf<JobSpec>, path: string):
 function validateTemplate(errors: FieldErrors, spec: JsonOf<JobSpec>, path: string): void {
   const template = objectIn(spec, 'template')
   const policy = stringIn(template, 'spec', 'restartPolicy')
-  validateLabels(errors, objectIn(template, 'metadata', 'labels'), `${path}.labels`)
-  validateAnnotations(errors, objectIn(template, 'metadata', 'annotations'), `${path}.annotations`)
-  validatePodSpec(errors, objectIn(template, 'spec'), `${path}.spec`, 'template')
+  validatePodTemplate(errors, template, path)
   if (!['OnFailure', 'Never'].includes(policy)) errors.required(`${path}.spec.restartPolicy`, 'valid values: "OnFailure", "Never"')
   else if (has(spec, 'podFailurePolicy') && policy !== 'Never') errors.invalid(`${path}.spec.restartPolicy`, policy, 'only "Never" is supported when podFailurePolicy is specified')
 }

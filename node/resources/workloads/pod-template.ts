@@ -2,9 +2,8 @@
 import { mapField, objectIn } from '../../objects/access.ts'
 import { containerCells, labelsCell, name } from '../cells.ts'
 import { defineKind } from '../kind.ts'
-import { validateAnnotations, validateLabels } from '../metadata.ts'
 import { podSpecDefaults } from '../pod/defaults.ts'
-import { validatePodSpec } from '../pod/validate.ts'
+import { validatePodTemplate } from '../pod/validate.ts'
 
 export const podTemplates = defineKind({
   key: '/v1/podtemplates',
@@ -13,9 +12,7 @@ export const podTemplates = defineKind({
   defaults: (object) => mapField(object, 'template', (template) => mapField(template, 'spec', podSpecDefaults)),
   validate: (errors, object) => {
     const template = objectIn(object, 'template')
-    validateLabels(errors, objectIn(template, 'metadata', 'labels'), 'template.labels')
-    validateAnnotations(errors, objectIn(template, 'metadata', 'annotations'), 'template.annotations')
-    validatePodSpec(errors, objectIn(template, 'spec'), 'template.spec', 'template')
+    validatePodTemplate(errors, template, 'template')
   },
   cells: (object) => [name(object), ...containerCells(objectIn(object, 'template', 'spec')), labelsCell(objectIn(object, 'template', 'metadata', 'labels'))],
 })

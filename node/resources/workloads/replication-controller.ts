@@ -5,9 +5,8 @@ import { metadataOf } from '../../objects/encoding.ts'
 import { age, containerCells, labelsCell, name } from '../cells.ts'
 import { goStringMap, verbatim } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
-import { validateAnnotations, validateLabels } from '../metadata.ts'
 import { templateDefaults } from '../pod/defaults.ts'
-import { validatePodSpec } from '../pod/validate.ts'
+import { validatePodTemplate } from '../pod/validate.ts'
 import { validateLongRunning } from './workload.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import type { ReplicationController, ReplicationControllerStatus } from '../../objects/generated/core-v1.ts'
@@ -40,9 +39,7 @@ function validate(errors: FieldErrors, object: JsonOf<ReplicationController>): v
   const labels = objectIn(template, 'metadata', 'labels')
   const isSelected = Object.entries(selector).every(([key, value]) => isEqual(labels[key], value))
   if (!isEmpty(selector) && !isSelected) errors.invalid('spec.template.metadata.labels', verbatim(goStringMap(labels)), '`selector` does not match template `labels`')
-  validateLabels(errors, labels, 'spec.template.labels')
-  validateAnnotations(errors, objectIn(template, 'metadata', 'annotations'), 'spec.template.annotations')
-  validatePodSpec(errors, objectIn(template, 'spec'), 'spec.template.spec', 'template')
+  validatePodTemplate(errors, template, 'spec.template')
   validateLongRunning(errors, objectIn(template, 'spec'), 'ReplicationController')
 }
 

@@ -3,8 +3,7 @@ import { has, isEqual, listIn, objectIn, stringIn } from '../../objects/access.t
 import { matchesLabels, selectorOf } from '../../objects/selector.ts'
 import { goIntOrString, goStringMap, verbatim } from '../field-errors.ts'
 import { goSelector, validateLabelSelector } from '../label-selectors.ts'
-import { validateAnnotations, validateLabels } from '../metadata.ts'
-import { validatePodSpec } from '../pod/validate.ts'
+import { validatePodTemplate } from '../pod/validate.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import type { PodSpec, PodTemplateSpec } from '../../objects/generated/core-v1.ts'
 import type { Json } from '../../objects/json.ts'
@@ -38,9 +37,7 @@ export function validateSelectorAndTemplate(errors: FieldErrors, spec: JsonOf<Ow
   if (!isEmpty && !matchesLabels(selectorOf(spec.selector), labels)) {
     errors.invalid('spec.template.metadata.labels', verbatim(goStringMap(labels)), '`selector` does not match template `labels`')
   }
-  validateLabels(errors, labels, 'spec.template.labels')
-  validateAnnotations(errors, objectIn(template, 'metadata', 'annotations'), 'spec.template.annotations')
-  validatePodSpec(errors, objectIn(template, 'spec'), 'spec.template.spec', 'template')
+  validatePodTemplate(errors, template, 'spec.template')
   validateLongRunning(errors, objectIn(template, 'spec'), 'ReplicaSet')
   if (old !== undefined && !isEqual(selector, objectIn(old, 'spec', 'selector'))) {
     errors.invalid('spec.selector', verbatim(goSelector(selector)), 'field is immutable')

@@ -1,8 +1,7 @@
-// Pods beyond the recorded answers: grace at deletion, ephemeral containers, quality of service.
+// Pods beyond the recorded answers: grace at deletion, ephemeral containers, what an update may change.
 import assert from 'node:assert/strict'
 import { objectIn, objectsIn } from '../../../../node/objects/access.ts'
 import { deployments } from '../../../../node/resources/workloads/deployment.ts'
-import { qualityOfService } from '../../../../node/resources/pod/defaults.ts'
 import { pods } from '../../../../node/resources/pod/pod.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import type { StrategyContext } from '../../../../node/resources/types.ts'
@@ -24,7 +23,7 @@ describe('resources / pod', () => {
     const prepared = pods.prepare(wanted, running, context)
     assert.deepEqual(prepared.spec, { nodeName: 'n', terminationGracePeriodSeconds: 10, containers: [{ name: 'c', image: 'i' }], ephemeralContainers: [{ name: 'e', image: 'i', targetContainerName: 'c' }] })
     assert.deepEqual(pods.validate(pods.defaults(prepared), running, context), [])
-    assert.deepEqual(pods.validate({ ...prepared, spec: { ...running, ephemeralContainers: [] } }, prepared, context).map((error) => error.type), ['FieldValueForbidden'])
+    assert.deepEqual(pods.validate(pods.defaults(running), pods.defaults(prepared), context).map((error) => error.type), ['FieldValueForbidden'])
   })
 
   it('checks an ephemeral container as any other', () => {
@@ -42,7 +41,7 @@ describe('resources / pod', () => {
 
   it('refuses volumes and devices that could never be used', () => {
     const faults = (spec: JsonObject): readonly string[] =>
-      pods.validate(pods.defaults({ metadata: { name: 'p', namespace: 'n' }, spec: { containers: [{ name: 'c', image: 'i' }], ...spec } }), undefined, { ...context, operation: 'create', subresource: '' })
+      pods.validate(pods.defaults({ metadata: { name: 'p', namespace: 'n' }, spec: { serviceAccountName: 'a', containers: [{ name: 'c', image: 'i' }], ...spec } }), undefined, { ...context, operation: 'create', subresource: '' })
         .map(({ field, detail }) => `${field}: ${detail}`)
     const token = (path: string): JsonObject => ({ volumes: [{ name: 'v', projected: { sources: [{ serviceAccountToken: { path } }] } }] })
     assert.deepEqual(faults(token('a/token')), [])
@@ -85,7 +84,7 @@ describe('resources / pod', () => {
     assert.deepEqual(profiles({ a: 'localhost/nginx', b: 'unconfined', c: 'localhost/' }, [{ name: 'a', securityContext: { runAsUser: 1 } }, { name: 'b' }, { name: 'c' }]), [local, { type: 'Unconfined' }, {}])
     assert.deepEqual(profiles({ a: 'unconfined' }, [{ name: 'a', securityContext: { appArmorProfile: local } }]), [local])
     assert.deepEqual(profiles({ a: 'localhost/nginx' }, [{ name: 'a' }], { appArmorProfile: local }), [{}], "the Pod's own profile holds")
-    assert.deepEqual(pods.warnings?.({ metadata: { annotations: { [`${prefix}a`]: 'unconfined', other: 'x' } } }, undefined), [`metadata.annotations[${prefix}a]: deprecated since v1.30; use the "appArmorProfile" field instead`])
+    assert.deepEqual(pods.warnings?.({ metadata: { name: 'p', annotations: { [`${prefix}a`]: 'unconfined', other: 'x' } }, spec: { containers: [{ name: 'a' }] } }, undefined), [`metadata.annotations[${prefix}a]: deprecated since v1.30; use the "appArmorProfile" field instead`])
   })
 
   it('wants recursive read-only mounts to be read-only, and to show nothing that is mounted later', () => {
@@ -119,14 +118,5 @@ describe('resources / pod', () => {
     const tolerating = (key: string, tolerationSeconds?: number): JsonObject => ({ tolerations: [{ key, operator: 'Exists', effect: 'NoExecute', ...(tolerationSeconds === undefined ? {} : { tolerationSeconds }) }] })
     assert.equal(isAllowed(tolerating('a'), tolerating('a', 5)), true)
     assert.equal(isAllowed(tolerating('a', 5), tolerating('b', 5)), false)
-  })
-
-  it('sums up requests and limits as a class', () => {
-    const container = (resources: JsonObject): JsonObject => ({ containers: [{ name: 'c', resources }] })
-    const all = { cpu: '1', memory: '1Gi' }
-    assert.equal(qualityOfService(container({})), 'BestEffort')
-    assert.equal(qualityOfService(container({ requests: { cpu: '1' } })), 'Burstable')
-    assert.equal(qualityOfService(container({ requests: all, limits: all })), 'Guaranteed')
-    assert.equal(qualityOfService(container({ requests: { ...all, cpu: '500m' }, limits: all })), 'Burstable')
   })
 })
