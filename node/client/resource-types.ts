@@ -17,6 +17,7 @@ import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import type { PodDisruptionBudget } from '../objects/generated/policy-v1.ts'
 import type { Ingress, IngressClass, NetworkPolicy } from '../objects/generated/networking-v1.ts'
 import type { ClusterRole } from '../objects/generated/rbac-v1.ts'
+import type { DeviceClass, ResourceClaim, ResourceClaimTemplate, ResourceSlice } from '../objects/generated/resource-v1.ts'
 import type { CSIDriver, CSINode, CSIStorageCapacity, StorageClass, VolumeAttachment } from '../objects/generated/storage-v1.ts'
 import type { VolumeSnapshot, VolumeSnapshotClass, VolumeSnapshotContent } from '../objects/volumes/snapshots.ts'
 import type { AddressPool } from '../objects/services/address-pool.ts'
@@ -78,6 +79,10 @@ export const volumeAttachments = resourceType<VolumeAttachment>('storage.k8s.io'
 export const csiDrivers = resourceType<CSIDriver>('storage.k8s.io', 'v1', 'csidrivers', 'CSIDriver', false)
 export const csiNodes = resourceType<CSINode>('storage.k8s.io', 'v1', 'csinodes', 'CSINode', false)
 export const csiStorageCapacities = resourceType<CSIStorageCapacity>('storage.k8s.io', 'v1', 'csistoragecapacities', 'CSIStorageCapacity', true)
+export const deviceClasses = resourceType<DeviceClass>('resource.k8s.io', 'v1', 'deviceclasses', 'DeviceClass', false)
+export const resourceClaims = resourceType<ResourceClaim>('resource.k8s.io', 'v1', 'resourceclaims', 'ResourceClaim', true)
+export const resourceClaimTemplates = resourceType<ResourceClaimTemplate>('resource.k8s.io', 'v1', 'resourceclaimtemplates', 'ResourceClaimTemplate', true)
+export const resourceSlices = resourceType<ResourceSlice>('resource.k8s.io', 'v1', 'resourceslices', 'ResourceSlice', false)
 export const ingresses = resourceType<Ingress>('networking.k8s.io', 'v1', 'ingresses', 'Ingress', true)
 export const ingressClasses = resourceType<IngressClass>('networking.k8s.io', 'v1', 'ingressclasses', 'IngressClass', false)
 export const networkPolicies = resourceType<NetworkPolicy>('networking.k8s.io', 'v1', 'networkpolicies', 'NetworkPolicy', true)
