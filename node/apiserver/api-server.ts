@@ -9,6 +9,7 @@ import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
 import { lookedUp } from '../base/metrics.ts'
 import type { Metrics } from '../base/metrics.ts'
+import type { Release } from '../base/releases.ts'
 import { shortageOf } from '../base/shortage.ts'
 import type { Transport } from '../client/types.ts'
 import type { KeyedCertificate, TokenVerifier } from '../identity/ca.ts'
@@ -74,6 +75,8 @@ export interface ApiServerDeps {
   readonly judgePerson?: JudgePerson
   /** How long the main thread has waited for a processor in all its life. Without it processors never count as short. */
   readonly mainWaitedMs?: () => number
+  /** The release of Kubernetes that the cluster speaks now. */
+  readonly release: () => Release
   /** Without it no image can be uploaded. */
   readonly images?: ImageUploads
   /** What paths of our own, such as `/shoal/peers`, answer to those who may read them. */
@@ -113,13 +116,14 @@ export class ApiServer implements Startable {
     const rest = restOf(deps, this.storage, options)
     this.tokens = new Tokens({ clock: deps.clock, keys: deps.tokenKeys, sign: deps.signToken, random: deps.ids, uidOf: (kind, namespace, name) => uidOf(rest, kind, namespace, name) })
     const aggregation = new Aggregation({ rest, clock: deps.clock, certificate: deps.proxyCertificate })
-    const documents = openApiDocuments(() => rest.kinds.all)
+    const documents = openApiDocuments(() => rest.kinds.all, deps.release)
     const paths = new ServerPaths({
       health: { live: { ping: () => undefined }, ready: { 'token-keys': () => (deps.tokenKeys().length === 0 ? 'the agreed state has not arrived yet' : undefined) } },
       issuer: (path) => issuerAnswer(path, deps.tokenKeys(), options.serverAddress),
       metricsText: () => deps.metrics.text(),
       openApi: async (call, accept) => await aggregation.openApi(call) ?? documents(call.path, accept, call.path === openApiIndex ? await aggregation.openApiPaths() : {}),
       views: deps.views,
+      release: deps.release,
     })
     const handler = new Handler({ rest, aggregation, images: deps.images, tokens: this.tokens, kubelets: deps.kubelets, paths, serverAddress: options.serverAddress, usage: new KubeletUsage({ kubelets: deps.kubelets, clock: deps.clock, logger: this.#logger }) })
     const renderer = { storage: this.storage, nowMs: () => deps.clock.wallMs() }
@@ -208,10 +212,10 @@ function clientRecorder(metrics: Metrics): ClientRecorder {
 const isAway = (service: JsonObject): boolean => objectsIn(service, 'status', 'conditions').some((one) => stringIn(one, 'type') === 'Available' && stringIn(one, 'status') === 'False')
 
 function restOf(deps: ApiServerDeps, storage: Storage, options: ApiServerOptions): Rest {
-  const kinds = new ServedKinds(deps.resources, storage)
+  const kinds = new ServedKinds(deps.resources, storage, deps.release)
   const rbac = storedRbac({ storage, kinds })
   return {
-    storage, kinds, rbac, clock: deps.clock, random: deps.random, ids: deps.ids, isGuest: deps.isGuest,
+    storage, kinds, rbac, clock: deps.clock, random: deps.random, ids: deps.ids, isGuest: deps.isGuest, release: deps.release,
     ranges: options.ranges ?? earlierNetwork,
     admission: { defaultTolerationSeconds: options.defaultTolerationSeconds },
   }

@@ -5,6 +5,7 @@ import { mastersGroup, nodeOf } from '../identity/users.ts'
 import type { User } from '../identity/users.ts'
 import { imagesResource } from '../objects/images/upload.ts'
 import type { JsonObject } from '../objects/json.ts'
+import { hasResource } from '../objects/releases/changes.ts'
 import type { ResourceDefinition } from '../resources/types.ts'
 import { attributesOf, decide, refusal } from './access/authorizing.ts'
 import type { Aggregation } from './aggregation.ts'
@@ -97,7 +98,7 @@ export class Handler {
   serves({ group, version, resource, subresource }: ResourceRequest): boolean {
     if (reviewOf(group, version, resource) !== undefined || measuredKinds.some((one) => one.group === group && one.version === version && one.resource === resource)) return subresource === ''
     const definition = this.#deps.rest.kinds.byResource(group, version, resource)
-    if (definition === undefined) return false
+    if (definition === undefined || !hasResource(this.#deps.rest.release(), group, version, `${resource}/${subresource}`)) return false
     return subresource === '' || definition.subresources.includes(subresource) || (subresource === 'scale' && definition.scale !== undefined) || subresourceOf(group, resource, subresource) !== undefined
   }
 
@@ -111,7 +112,7 @@ export class Handler {
       if (!isDiscovery) return paths.handle(call, info.path, forms.accept ?? '')
       const [group = '', version = ''] = info.path.split('/').slice(2)
       return await this.#elsewhere(call, group, version, forms) ??
-        discover({ kinds: rest.kinds, remotes: version === '' ? await aggregation.versions() : [] }, info.path, forms.aggregated, this.#deps.serverAddress) ?? paths.handle(call, info.path, forms.accept ?? '')
+        discover({ kinds: rest.kinds, release: rest.release(), remotes: version === '' ? await aggregation.versions() : [] }, info.path, forms.aggregated, this.#deps.serverAddress) ?? paths.handle(call, info.path, forms.accept ?? '')
     }
     return withConversions(rest, () => this.#resource(call, info, forms))
   }
@@ -146,13 +147,13 @@ export class Handler {
     const seen = this.#seenBy(call.user, definition)
     if (info.verb === 'watch' && info.subresource === '') return watchObjects(seen, call, definition, namespace, info.name)
     if (info.subresource === '') return info.name === '' ? this.#collection(seen, call, definition, namespace) : this.#item(seen, call, definition, namespace, info)
+    if (!this.serves(info)) throw noSuchResource()
     const special = subresourceOf(info.group, info.resource, info.subresource)
     if (special !== undefined) {
       if (![...special.verbs, ...special.unnamedVerbs ?? []].includes(info.verb)) throw methodNotAllowed()
       return special.handle({ rest, tokens, kubelets }, call, { definition, namespace, name: info.name, rest: info.rest })
     }
     if (info.subresource === 'scale' && definition.scale !== undefined) return handleScale(rest, call, definition, namespace, info.name)
-    if (!definition.subresources.includes(info.subresource)) throw noSuchResource()
     return this.#view(seen, call, definition, namespace, info.name, info.subresource)
   }
 

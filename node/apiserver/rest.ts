@@ -3,6 +3,7 @@
 import type { Random } from '../../protocol/base/random.ts'
 import type { Clock } from '../base/clock.ts'
 import type { ObjectRanges } from '../base/cluster-network.ts'
+import type { Release } from '../base/releases.ts'
 import type { RbacSource } from '../identity/rbac.ts'
 import { withFields } from '../objects/access.ts'
 import { metadataOf } from '../objects/encoding.ts'
@@ -24,7 +25,7 @@ export interface Kinds {
   /** The kind of a group that stores objects, whatever its version. */
   stored(group: string, resource: string): ResourceDefinition | undefined
   /** Resolves when a request can be answered; undefined when it can be at once. */
-  load(info: RequestInfo): Promise<void> | undefined
+  load(info: RequestInfo): Promise<unknown> | undefined
 }
 
 /** Ids that nobody can guess, and suffixes for generated names. */
@@ -43,6 +44,8 @@ export interface Rest {
   readonly admission: AdmissionOptions
   readonly isGuest: IsGuest
   readonly ranges: ObjectRanges
+  /** The release of Kubernetes that the cluster speaks now. */
+  readonly release: () => Release
 }
 
 /** Whether a Node's machine is a guest of the cluster, by the agreed table. */
@@ -78,6 +81,7 @@ export function admissionWorld(rest: Rest): AdmissionWorld {
     rbac: rest.rbac,
     ranges: rest.ranges,
     isGuest: rest.isGuest,
+    release: rest.release,
     find: (group, resource, namespace, name) => findObject(rest, group, resource, namespace, name),
     all: (group, resource, namespace) => allObjects(rest, group, resource, namespace),
     ofKind: (apiVersion, kind) => {
@@ -95,7 +99,7 @@ export function admissionWorld(rest: Rest): AdmissionWorld {
 
 /** What a kind's strategy is told of the request; an empty `subresource` is the object itself. */
 export function strategyContext(rest: Rest, operation: StrategyContext['operation'], subresource: string): StrategyContext {
-  return { nowMs: rest.clock.wallMs(), operation, subresource, random: rest.ids, ranges: rest.ranges }
+  return { nowMs: rest.clock.wallMs(), operation, subresource, random: rest.ids, ranges: rest.ranges, release: rest.release() }
 }
 
 /** A text field of the metadata; empty when absent. */

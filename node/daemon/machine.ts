@@ -32,7 +32,9 @@ import { ImageKeeper, type NamedImages } from './images/keeper.ts'
 import { ImagePeers } from './images/peers.ts'
 import type { Location } from './location.ts'
 import { endpointsWithdrawn, imageFromPeers } from './other-kubelets.ts'
-import { type Settings, version } from './settings.ts'
+import type { Settings } from './settings.ts'
+import { gitVersionOf } from '../base/releases.ts'
+import { agreedRelease } from '../peer/writes/feature-levels.ts'
 import { upgraderOf } from './upgrading/of-peer.ts'
 import type { Upgrader } from '../upgrade/upgrader.ts'
 
@@ -107,6 +109,7 @@ export async function runMachine({ clock, logger, metrics, random, store, peer, 
   // After the kubelet, and with all that nobody waits for any more, as the pull of an image: it would keep the process.
   await run({ start: () => Promise.resolve(), stop: () => Promise.resolve(runtime.close()) })
   const imagePeers = new ImagePeers({ membership: fullPeers(peer), find: (node) => access.endpoint(node), self: name })
+  const release = agreedRelease(store)
   const kubelet = createKubelet(
     {
       transport: api.node, volumeTransport: api.volumes,
@@ -135,7 +138,9 @@ export async function runMachine({ clock, logger, metrics, random, store, peer, 
       archivesDirectory: archivesDirectory(options), volatileDirectory: '/run/shoal/kubelet', wardenDirectory: '/run/shoal/warden', podLogDirectory: '/var/log/pods', containerLogDirectory: '/var/log/containers',
       criEndpoint: options.criEndpoint, ctrPath: 'ctr', port: options.kubeletPort, listenAddress: undefined,
       certificates: kubeletCertificates(peer.identity), rootless: options.rootless, cgroupParent: options.cgroupRoot,
-      clusterDomain, clusterDns: [dnsAddress], version, capacity: {}, allowedUnsafeSysctls: options.allowedUnsafeSysctls,
+      clusterDomain, clusterDns: [dnsAddress], capacity: {}, allowedUnsafeSysctls: options.allowedUnsafeSysctls,
+      // It rises with the feature level, while the kubelet runs.
+      get version() { return gitVersionOf(release()) },
       maxRestartDelaySeconds: options.maxRestartDelaySeconds,
     },
   )

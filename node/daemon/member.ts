@@ -33,6 +33,7 @@ import { PeerViews } from './peer-views.ts'
 import { processorMs, recordProcess } from './process-metrics.ts'
 import { isMember, RemovalWatch } from './removal-watch.ts'
 import { concealing, revealed, revealing } from '../peer/keys/secrets-at-rest.ts'
+import { agreedRelease } from '../peer/writes/feature-levels.ts'
 import { type Settings, version } from './settings.ts'
 import { statusOf } from './control/status.ts'
 import { nameSuffix } from './suffix.ts'
@@ -74,6 +75,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       tokenKeys: () => peer.keys.tokenVerifiers(), signToken: (keyId, input) => peer.signing.token(keyId, input), proxyCertificate: () => access.frontProxy(), isMember: (certificate) => isMember(store, certificate), judgePerson: judgeOfPeople(store, () => peer.keys.formerAuthorities()),
       isGuest: (node) => peer.peers().some((one) => one.name === node && one.role === 'guest'),
       images: uploads.answer,
+      release: agreedRelease(store),
       views: { '/shoal/peers': () => Promise.resolve(views.read()), '/shoal/autoscalers': () => Promise.resolve(history?.read() ?? {}) },
     },
     {

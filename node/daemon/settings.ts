@@ -1,5 +1,6 @@
 // The options of a running daemon: those of the daemon itself and of the zones that have some, joined; and its version. Each
 // option is declared by its owner; none is added here.
+import { gitVersionOf, newestRelease } from '../base/releases.ts'
 import { apiServerOptions } from '../apiserver/options.ts'
 import type { OptionValues } from '../base/options.ts'
 import { daemonOptions } from '../config/options.ts'
@@ -14,5 +15,5 @@ export const settingSpecs = {
 
 export type Settings = OptionValues<typeof settingSpecs>
 
-/** What this build calls itself where Kubernetes shows a version. */
-export const version = 'v1.32.3+shoal'
+/** The newest version of Kubernetes that this build knows; the cluster may speak an older one. */
+export const version = gitVersionOf(newestRelease)

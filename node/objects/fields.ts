@@ -97,7 +97,7 @@ function fieldOf(line: string): FieldFacts {
   const initialValue: Json | undefined = initial === '' ? undefined : JSON.parse(initial)
   const isMandatory = mandatory === '1'
   // The table of our own kinds names no rule.
-  const zero = zeroRules[letter] ?? (isMandatory ? 'written' : 'kept')
+  const zero = zeroRules[letter] ?? (isMandatory || initial === '{}' ? 'written' : 'kept')
   return {
     name, type: typeOf(type), required: zero === 'written', isMandatory, zero, default: initialValue, enum: list(values),
     listType: oneOf(listType, 'atomic', 'set', 'map'), listMapKeys: list(keys), mapType: oneOf(mapType, 'atomic', 'granular'),

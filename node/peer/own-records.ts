@@ -57,12 +57,12 @@ export class OwnRecords {
   }
 
   /** A new cluster's first transaction, if this peer founded one; a second life finds it done. Throws SHOAL_NO_AGREEMENT. */
-  async found({ key, file }: PeerIdentity, addresses: readonly string[]): Promise<void> {
+  async found({ key, file }: PeerIdentity, addresses: readonly string[], featureLevel: number): Promise<void> {
     const { directory, store, logger, commit } = this.#deps
     const text = directory.firstTransaction()
     if (text === undefined) return
     if (store.get(clusterKey) === undefined) {
-      const result = await commit(firstTransaction(text, key.peerId, addresses), foundTimeoutMs)
+      const result = await commit(firstTransaction(text, key.peerId, addresses, featureLevel), foundTimeoutMs)
       logger.info('a new cluster begins', { cluster: file.cluster, outcome: result.kind })
     }
     directory.firstTransactionDone()

@@ -262,7 +262,7 @@ export class Peer implements Startable {
       every(clock, renewCheckMs, () => { void this.renewal.look() }),
     ]
     void this.#guest?.look()
-    await this.#records.found(this.identity, this.#addresses)
+    await this.#records.found(this.identity, this.#addresses, this.#levels.known)
   }
 
   /** The daemon has loaded all that runs on top of this peer: its main thread is expected to answer promptly now. */

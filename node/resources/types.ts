@@ -1,6 +1,7 @@
 // What a kind declares: names, scope, defaults, validation, columns and strategy. One generic handler serves every kind
 // from its declaration, so adding a kind is adding a file and a line in registry.ts.
 import type { ObjectRanges } from '../base/cluster-network.ts'
+import type { Release } from '../base/releases.ts'
 import type { Form } from '../objects/form.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
@@ -23,6 +24,8 @@ export interface StrategyContext {
   readonly random: { uid(): string; suffix(length: number): string }
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
+  /** The release that the cluster speaks; the newest when absent. Ask with `speaks(context, '1.36')`. */
+  readonly release?: Release | undefined
 }
 
 /** A unique value that the object owns: a key written with the object and deleted with it. */

@@ -8,8 +8,7 @@ const line = (cells: readonly string[]): string => short(cells.join('\t')).trimE
 /** Most fields have no more than a type and a rule for their zero, so that comes early, as its first letter. */
 function fieldLine(row: FieldRow): string {
   const merging = [row.list_type, row.list_map_keys, row.map_type, row.patch_merge_key, row.patch_strategy]
-  const zero = row.zero_before || row.zero
-  return ` ${line([row.field, row.type, row.required, zero.slice(0, 1), row.default, row.enum, ...merging, row.union])}`
+  return ` ${line([row.field, row.type, row.required, row.zero.slice(0, 1), row.default, row.enum, ...merging, row.union])}`
 }
 
 const fields = Map.groupBy(rows('fields'), (row) => row.definition)

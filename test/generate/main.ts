@@ -8,6 +8,7 @@ import type { Generated } from './facts.ts'
 export const generators: { readonly [name: string]: () => Promise<Generated> } = {
   types: async () => (await import('./types.ts')).generated,
   fields: async () => (await import('./fields.ts')).generated,
+  changes: async () => (await import('./changes.ts')).generated,
   kinds: async () => (await import('./kinds.ts')).generated,
   protobuf: async () => (await import('./protobuf.ts')).generated,
   bootstrap: async () => (await import('./bootstrap.ts')).generated,

@@ -27,6 +27,7 @@ import { createCsr, issueCertificate, servingNames } from '../../node/identity/c
 import type { ObjectRanges } from '../../node/base/cluster-network.ts'
 import type { JsonObject } from '../../node/objects/json.ts'
 import { systemClock } from '../../node/platform/clock.ts'
+import { newestRelease, type Release } from '../../node/base/releases.ts'
 import { resources } from '../../node/resources/registry.ts'
 import { createMetrics } from '../../node/telemetry/metrics.ts'
 import { seededRandom } from '../../protocol/base/random.ts'
@@ -57,6 +58,8 @@ export class ApiFixture {
   readonly kubectl: Kubectl
   /** Whose certificates count; everybody's unless a test says otherwise. */
   isMember: IsMember = () => true
+  /** What the cluster speaks; a test may change it at any time. */
+  release: Release = newestRelease
   /** Nodes of guests. */
   readonly guests = new Set<string>()
 
@@ -69,6 +72,7 @@ export class ApiFixture {
     this.server = createApiServer({
       store: revealing(this.agreed.store, () => dataKey), agreed: concealing(this.agreed, () => dataKey), resources, clock: systemClock(), random: seededRandom(7), ids: testIds,
       logger, metrics: createMetrics(), kubelets, tokenKeys: () => [key], signToken: (_keyId, input) => Promise.resolve(signToken(key.privateKey, input)), proxyCertificate: () => this.user(frontProxy, []), isMember: (certificate) => this.isMember(certificate), isGuest: (node) => this.guests.has(node),
+      release: () => this.release,
       views: Object.fromEntries(Object.entries(views).map(([path, view]) => [path, () => Promise.resolve(view())])),
     }, {
       addresses: ['127.0.0.1'], port: 0, serverAddress: '127.0.0.1:6443', defaultTolerationSeconds: 300, ranges,

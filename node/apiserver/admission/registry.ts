@@ -15,6 +15,7 @@ import { oneDefaultPriority, priority } from './priority.ts'
 import { rbacEscalation } from './rbac-escalation.ts'
 import { runtimeClass } from './runtime-class.ts'
 import { serviceAccount } from './service-account.ts'
+import { inSpokenRelease } from './spoken-release.ts'
 import { claimResize, defaultStorageClass } from './storage-class.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
 import { askMutating, askValidating } from './webhooks/webhooks.ts'
@@ -48,6 +49,7 @@ export async function admit(request: AdmissionRequest, world: AdmissionWorld): P
     changed(admitted instanceof Promise ? await admitted : admitted)
   }
   changed(await askMutating(current, world))
+  changed(await inSpokenRelease(current, world))
   for (const judge of judges) if (judge.handles(current)) await judge.admit(current, world)
   await askValidating(current, world)
   await askPolicies(current, world)

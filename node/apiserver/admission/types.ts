@@ -1,6 +1,7 @@
 // The contract of admission: a plug-in sees what is about to be written, may change it, and may refuse it. Plug-ins are
 // files listed in registry.ts. They decide on this peer's copy; what must hold at the write is a condition of the verb.
 import type { ObjectRanges } from '../../base/cluster-network.ts'
+import type { Release } from '../../base/releases.ts'
 import type { User } from '../../identity/users.ts'
 import type { RbacSource } from '../../identity/rbac.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -36,6 +37,8 @@ export interface AdmissionWorld {
   readonly options: AdmissionOptions
   readonly rbac: RbacSource
   readonly ranges: ObjectRanges
+  /** The release of Kubernetes that the cluster speaks now. */
+  release(): Release
   /** Whether a Node's machine is a guest of the cluster. */
   isGuest(node: string): boolean
   /** An object as this peer has it, by group, resource, namespace and name. */

@@ -1,7 +1,9 @@
 // What the server serves, for clients that ask first: groups, versions and resources, in the classic documents and in the
 // aggregated ones that kubectl prefers. Everything follows from the kinds that are declared.
 // Source: API reference, meta/v1 APIGroupList and APIResourceList; apidiscovery.k8s.io/v2 APIGroupDiscoveryList.
+import { newestRelease, type Release } from '../../base/releases.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { hasResource } from '../../objects/releases/changes.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { Answer } from '../call.ts'
 import type { Kinds } from '../rest.ts'
@@ -39,11 +41,14 @@ export interface RemoteVersion {
 export interface Served {
   readonly kinds: Kinds
   readonly remotes: readonly RemoteVersion[]
+  /** What the cluster speaks; the newest release when absent. */
+  readonly release?: Release
 }
 
 /** All entries of a group and version, subresources among them, by name. */
-function entriesOf({ kinds, remotes }: Served, group: string, version: string): readonly Entry[] {
+function entriesOf({ kinds, remotes, release = newestRelease }: Served, group: string, version: string): readonly Entry[] {
   const own = kinds.all.filter((kind) => kind.group === group && kind.version === version).flatMap(entriesOfKind)
+    .filter(({ name }) => hasResource(release, group, version, name))
   const asked = reviews.filter((review) => review.group === group && review.version === version).map((review): Entry => ({
     name: review.resource, singular: review.singular, kind: review.kind, group, version, namespaced: review.namespaced, verbs: ['create'], shortNames: [], categories: [],
   }))
@@ -138,7 +143,7 @@ function aggregatedList(served: Served, groups: readonly string[], form: string)
   const all = groupsOf(served)
   const isSilent = (group: string, version: string): boolean => served.remotes.some((remote) => remote.group === group && remote.version === version && remote.entries === undefined)
   const items = groups.map((group): JsonObject => ({
-    metadata: { ...(group === '' ? {} : { name: group }), creationTimestamp: null },
+    metadata: group === '' ? {} : { name: group },
     versions: (all.get(group) ?? []).map((version): JsonObject => ({ version, resources: aggregatedResources(entriesOf(served, group, version)), freshness: isSilent(group, version) ? 'Stale' : 'Current' })),
   }))
   return { kind: 'APIGroupDiscoveryList', apiVersion: `apidiscovery.k8s.io/${form}`, metadata: {}, items }

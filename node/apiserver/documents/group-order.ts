@@ -1,6 +1,6 @@
 // The order in which discovery lists groups of the API. Clients take it as a priority: if two groups have a kind of the same name,
 // `kubectl get roles` means that of the group that comes first. So the groups that every cluster has stand before those of users.
-// Source: the APIServices of a Kubernetes 1.32 server, groupPriorityMinimum.
+// Source: the APIServices of a Kubernetes 1.34 server, groupPriorityMinimum.
 
 /** A group of another server, with what its APIService states. */
 interface Stated {
@@ -27,6 +27,7 @@ const priorities: { readonly [group: string]: number } = {
   'coordination.k8s.io': 16_500,
   'node.k8s.io': 16_300,
   'discovery.k8s.io': 16_200,
+  'resource.k8s.io': 16_200,
   'flowcontrol.apiserver.k8s.io': 16_100,
   'metrics.k8s.io': 100,
 }

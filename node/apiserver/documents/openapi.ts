@@ -3,6 +3,7 @@
 // kinds. Made when first asked for and kept.
 // Source: OpenAPI 3.0; Kubernetes documentation, "The Kubernetes API: OpenAPI interface definition".
 import { createHash } from 'node:crypto'
+import { newestRelease, type Release, versionOf } from '../../base/releases.ts'
 import { objectIn, withFields } from '../../objects/access.ts'
 import { definitionOf } from '../../objects/fields.ts'
 import type { Definition, FieldFacts, FieldType } from '../../objects/fields.ts'
@@ -16,7 +17,6 @@ import { pathsOf, rootOf } from './openapi-paths.ts'
 
 type Mutable = { [key: string]: Json }
 
-const release = 'v1.32.3'
 const v2Protobuf = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf'
 
 /** `others`: what the index says of documents that other servers have. */
@@ -26,16 +26,16 @@ type Documents = (path: string, accept: string, others?: JsonObject) => Answer |
 export const openApiIndex = '/openapi/v3'
 
 /** Answers paths below /openapi/ for the kinds that are served then; undefined for those that are no document. */
-export function openApiDocuments(present: () => readonly ResourceDefinition[]): Documents {
+export function openApiDocuments(present: () => readonly ResourceDefinition[], spoken: () => Release = () => newestRelease): Documents {
   let [known, documents]: [readonly ResourceDefinition[], Documents | undefined] = [[], undefined]
   return (path, accept, others) => {
     const kinds = present()
-    if (documents === undefined || kinds.length !== known.length || kinds.some((kind, at) => kind !== known[at])) [known, documents] = [kinds, documentsOf(kinds)]
+    if (documents === undefined || kinds.length !== known.length || kinds.some((kind, at) => kind !== known[at])) [known, documents] = [kinds, documentsOf(kinds, versionOf(spoken()))]
     return documents(path, accept, others)
   }
 }
 
-function documentsOf(resources: readonly ResourceDefinition[]): Documents {
+function documentsOf(resources: readonly ResourceDefinition[], release: string): Documents {
   const groups = Map.groupBy(resources, rootOf)
   const contents = resources.map((kind) => `${rootOf(kind)}/${kind.kind}${kind.form?.schema === undefined ? '' : JSON.stringify(kind.form.schema)}`)
   const hash = createHash('sha256').update(release).update(contents.join()).digest('hex').slice(0, 32).toUpperCase()
@@ -43,7 +43,7 @@ function documentsOf(resources: readonly ResourceDefinition[]): Documents {
   let outline: Uint8Array | undefined
   return (path, accept, others = {}) => {
     if (path === '/openapi/v2') {
-      if (!accept.includes('protobuf')) return json(made.get(path) ?? remember(made, path, version2(resources)))
+      if (!accept.includes('protobuf')) return json(made.get(path) ?? remember(made, path, version2(resources, release)))
       outline ??= openApiOutline(resources, release)
       return { kind: 'text', code: 200, contentType: v2Protobuf, text: outline }
     }
@@ -54,7 +54,7 @@ function documentsOf(resources: readonly ResourceDefinition[]): Documents {
     const root = path.slice(`${openApiIndex}/`.length)
     const kinds = path.startsWith(`${openApiIndex}/`) ? groups.get(root) : undefined
     if (kinds === undefined) return { kind: 'text', code: 404, contentType: 'text/plain; charset=utf-8', text: '' }
-    return json(made.get(root) ?? remember(made, root, groupDocument(root, kinds)))
+    return json(made.get(root) ?? remember(made, root, groupDocument(root, kinds, release)))
   }
 }
 
@@ -64,14 +64,14 @@ function remember(made: Map<string, string>, key: string, document: JsonObject):
   return text
 }
 
-function version2(kinds: readonly ResourceDefinition[]): JsonObject {
+function version2(kinds: readonly ResourceDefinition[], release: string): JsonObject {
   const schemas: Mutable = {}
   for (const kind of kinds) addKind(schemas, kind)
   return { swagger: '2.0', info: { title: 'Kubernetes', version: release }, paths: {}, definitions: definitionsOf(schemas) }
 }
 
 const json = (text: string): Answer => ({ kind: 'text', code: 200, contentType: 'application/json', text })
-function groupDocument(root: string, kinds: readonly ResourceDefinition[]): JsonObject {
+function groupDocument(root: string, kinds: readonly ResourceDefinition[], release: string): JsonObject {
   const schemas: Mutable = {}
   for (const kind of kinds) addKind(schemas, kind)
   const paths: Mutable = {}

@@ -4,14 +4,13 @@
 import type { Answer, Call } from '../call.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { expositionText, expositionType } from '../../base/exposition.ts'
+import { gitVersionOf, type Release, speaks } from '../../base/releases.ts'
 import { healthAnswer, healthFamily } from './health.ts'
 import type { HealthChecks } from './health.ts'
 import { methodNotAllowed } from '../status.ts'
 
-/** The release whose behaviour is served; the part behind `+` names us. */
-export const gitVersion = 'v1.32.3+shoal'
-
 export interface ServerPathsDeps {
+  readonly release: () => Release
   readonly health: HealthChecks
   readonly issuer: (path: string) => Answer | undefined
   readonly metricsText: () => Promise<string>
@@ -39,7 +38,7 @@ export class ServerPaths {
 
   async #find(call: Call, accept: string, path: string): Promise<Answer | undefined> {
     switch (path) {
-      case '/version': return { kind: 'value', code: 200, value: versionInfo }
+      case '/version': return { kind: 'value', code: 200, value: versionInfo(this.#deps.release()) }
       case '/metrics': return { kind: 'text', code: 200, contentType: expositionType, text: await this.#deps.metricsText() }
       case '/metrics/slis': return { kind: 'text', code: 200, contentType: expositionType, text: expositionText([healthFamily(this.#deps.health)]) }
       case '/': return { kind: 'value', code: 200, value: { paths: ['/.well-known/openid-configuration', '/api', '/apis', '/healthz', '/livez', '/metrics', '/metrics/slis', '/openapi/v2', '/openapi/v3', '/openid/v1/jwks', '/readyz', '/version'] } }
@@ -54,7 +53,12 @@ export class ServerPaths {
   }
 }
 
-const versionInfo = {
-  major: '1', minor: '32', gitVersion, gitCommit: '0000000000000000000000000000000000000000', gitTreeState: 'clean', buildDate: '2025-03-11T00:00:00Z',
-  goVersion: 'go1.23.6', compiler: 'node', platform: 'linux/amd64',
+function versionInfo(release: Release): JsonObject {
+  const [major, minor] = release.split('.')
+  const compatibility = { emulationMajor: major, emulationMinor: minor, minCompatibilityMajor: major, minCompatibilityMinor: String(Number(minor) - 1) }
+  return {
+    major, minor, ...(speaks({ release }, '1.36') ? compatibility : {}),
+    gitVersion: gitVersionOf(release), gitCommit: '0000000000000000000000000000000000000000', gitTreeState: 'clean', buildDate: '2025-03-11T00:00:00Z',
+    goVersion: 'go1.23.6', compiler: 'node', platform: 'linux/amd64',
+  }
 }

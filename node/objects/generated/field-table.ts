@@ -63,7 +63,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  objectSelector	^v1.LabelSelector	0	k
  reinvocationPolicy	string	0	k		IfNeeded,Never
  rules	array-of ~admissionregistration.v1.RuleWithOperations	0	o			atomic
- sideEffects	string	1	k		None,NoneOnDryRun,Some,Unknown
+ sideEffects	string	1	n		None,NoneOnDryRun,Some,Unknown
  timeoutSeconds	int32	0	k
 ~admissionregistration.v1.MutatingWebhookConfiguration		admissionregistration.k8s.io/v1/MutatingWebhookConfiguration
  apiVersion	string	0	o
@@ -92,7 +92,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
 ~admissionregistration.v1.ParamRef			atomic
  name	string	0	o
  namespace	string	0	o
- parameterNotFoundAction	string	0	o
+ parameterNotFoundAction	string	0	k
  selector	^v1.LabelSelector	0	k
 ~admissionregistration.v1.RuleWithOperations
  apiGroups	array-of string	0	o			atomic
@@ -155,7 +155,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  namespaceSelector	^v1.LabelSelector	0	k
  objectSelector	^v1.LabelSelector	0	k
  rules	array-of ~admissionregistration.v1.RuleWithOperations	0	o			atomic
- sideEffects	string	1	k		None,NoneOnDryRun,Some,Unknown
+ sideEffects	string	1	n		None,NoneOnDryRun,Some,Unknown
  timeoutSeconds	int32	0	k
 ~admissionregistration.v1.ValidatingWebhookConfiguration		admissionregistration.k8s.io/v1/ValidatingWebhookConfiguration
  apiVersion	string	0	o
@@ -171,7 +171,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  expression	string	1	w	""
  message	string	0	o
  messageExpression	string	0	o
- reason	string	0	o
+ reason	string	0	k
 ~admissionregistration.v1.Variable			atomic
  expression	string	1	w	""
  name	string	1	w	""
@@ -181,7 +181,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  url	string	0	k
 ~apps.v1.ControllerRevision		apps/v1/ControllerRevision
  apiVersion	string	0	o
- data	RawExtension	0	k
+ data	RawExtension	0	w
  kind	string	0	o
  metadata	^v1.ObjectMeta	0	w	{}
  revision	int64	1	w	0
@@ -210,7 +210,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
 ~apps.v1.DaemonSetSpec
  minReadySeconds	int32	0	o
  revisionHistoryLimit	int32	0	k
- selector	^v1.LabelSelector	1	k
+ selector	^v1.LabelSelector	1	n
  template	~core.v1.PodTemplateSpec	1	w	{}
  updateStrategy	~apps.v1.DaemonSetUpdateStrategy	0	w	{}
 ~apps.v1.DaemonSetStatus
@@ -251,7 +251,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  progressDeadlineSeconds	int32	0	k
  replicas	int32	0	k
  revisionHistoryLimit	int32	0	k
- selector	^v1.LabelSelector	1	k
+ selector	^v1.LabelSelector	1	n
  strategy	~apps.v1.DeploymentStrategy	0	w	{}						retainKeys
  template	~core.v1.PodTemplateSpec	1	w	{}
 ~apps.v1.DeploymentStatus
@@ -287,7 +287,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
 ~apps.v1.ReplicaSetSpec
  minReadySeconds	int32	0	o
  replicas	int32	0	k
- selector	^v1.LabelSelector	1	k
+ selector	^v1.LabelSelector	1	n
  template	~core.v1.PodTemplateSpec	0	w	{}
 ~apps.v1.ReplicaSetStatus
  availableReplicas	int32	0	o
@@ -324,7 +324,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  kind	string	0	o
  metadata	^v1.ListMeta	0	w	{}
 ~apps.v1.StatefulSetOrdinals
- start	int32	0	o	0
+ start	int32	0	w	0
 ~apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy
  whenDeleted	string	0	o
  whenScaled	string	0	o
@@ -335,13 +335,13 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  podManagementPolicy	string	0	o		OrderedReady,Parallel
  replicas	int32	0	k
  revisionHistoryLimit	int32	0	k
- selector	^v1.LabelSelector	1	k
+ selector	^v1.LabelSelector	1	n
  serviceName	string	0	w	""
  template	~core.v1.PodTemplateSpec	1	w	{}
  updateStrategy	~apps.v1.StatefulSetUpdateStrategy	0	w	{}
  volumeClaimTemplates	array-of ~core.v1.PersistentVolumeClaim	0	o			atomic
 ~apps.v1.StatefulSetStatus
- availableReplicas	int32	0	k	0
+ availableReplicas	int32	0	w	0
  collisionCount	int32	0	k
  conditions	array-of ~apps.v1.StatefulSetCondition	0	o			map	type		type	merge
  currentReplicas	int32	0	o
@@ -374,8 +374,8 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  status	~authentication.v1.TokenRequestStatus	0	w	{}
 ~authentication.v1.TokenRequestSpec
  audiences	array-of string	0	w			atomic
- boundObjectRef	~authentication.v1.BoundObjectReference	0	k
- expirationSeconds	int64	0	k
+ boundObjectRef	~authentication.v1.BoundObjectReference	0	n
+ expirationSeconds	int64	0	n
 ~authentication.v1.TokenRequestStatus
  expirationTimestamp	Time	0	w
  token	string	0	w	""
@@ -391,7 +391,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
 ~authentication.v1.TokenReviewStatus
  audiences	array-of string	0	o			atomic
  authenticated	bool	0	o
- error	string	0	k
+ error	string	0	o
  user	~authentication.v1.UserInfo	0	w	{}
 ~authentication.v1.UserInfo
  extra	map-of array-of string	0	o
@@ -496,7 +496,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  currentReplicas	int32	1	w	0
  desiredReplicas	int32	1	w	0
  lastScaleTime	Time	0	k
- observedGeneration	int64	0	o
+ observedGeneration	int64	0	k
 ~autoscaling.v1.Scale		autoscaling/v1/Scale
  apiVersion	string	0	o
  kind	string	0	o
@@ -545,7 +545,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  scaleDown	~autoscaling.v2.HPAScalingRules	0	k
  scaleUp	~autoscaling.v2.HPAScalingRules	0	k
 ~autoscaling.v2.HorizontalPodAutoscalerCondition
- lastTransitionTime	Time	0	k
+ lastTransitionTime	Time	0	w
  message	string	0	o
  reason	string	0	o
  status	string	1	w	""
@@ -567,7 +567,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  currentReplicas	int32	0	o
  desiredReplicas	int32	1	w	0
  lastScaleTime	Time	0	k
- observedGeneration	int64	0	o
+ observedGeneration	int64	0	k
 ~autoscaling.v2.MetricIdentifier
  name	string	1	w	""
  selector	^v1.LabelSelector	0	k
@@ -679,7 +679,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  completionTime	Time	0	k
  conditions	array-of ~batch.v1.JobCondition	0	o			atomic			type	merge
  failed	int32	0	o
- failedIndexes	string	0	o
+ failedIndexes	string	0	k
  ready	int32	0	k
  startTime	Time	0	k
  succeeded	int32	0	o
@@ -691,7 +691,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
 ~batch.v1.PodFailurePolicy
  rules	array-of ~batch.v1.PodFailurePolicyRule	1	w			atomic
 ~batch.v1.PodFailurePolicyOnExitCodesRequirement
- containerName	string	0	o
+ containerName	string	0	k
  operator	string	1	w	""	In,NotIn
  values	array-of int32	1	w			set
 ~batch.v1.PodFailurePolicyOnPodConditionsPattern
@@ -705,7 +705,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  rules	array-of ~batch.v1.SuccessPolicyRule	1	w			atomic
 ~batch.v1.SuccessPolicyRule
  succeededCount	int32	0	k
- succeededIndexes	string	0	o
+ succeededIndexes	string	0	k
 ~batch.v1.UncountedTerminatedPods
  failed	array-of string	0	o			set
  succeeded	array-of string	0	o			set
@@ -716,8 +716,8 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  spec	~certificates.v1.CertificateSigningRequestSpec	1	w	{}
  status	~certificates.v1.CertificateSigningRequestStatus	0	w	{}
 ~certificates.v1.CertificateSigningRequestCondition
- lastTransitionTime	Time	0	k
- lastUpdateTime	Time	0	k
+ lastTransitionTime	Time	0	w
+ lastUpdateTime	Time	0	w
  message	string	0	o
  reason	string	0	o
  status	string	1	w	""
@@ -731,7 +731,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  expirationSeconds	int32	0	k
  extra	map-of array-of string	0	o
  groups	array-of string	0	o			atomic
- request	bytes	1	k
+ request	bytes	1	w
  signerName	string	1	w	""
  uid	string	0	o
  usages	array-of string	0	o		any,cert sign,client auth,code signing,content commitment,crl sign,data encipherment,decipher only,digital signature,email protection,encipher only,ipsec end system,ipsec tunnel,ipsec user,key agreement,key encipherment,microsoft sgc,netscape sgc,ocsp signing,s/mime,server auth,signing,timestamping	atomic
@@ -782,7 +782,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
 ~core.v1.AzureFilePersistentVolumeSource
  readOnly	bool	0	o
  secretName	string	1	w	""
- secretNamespace	string	0	o
+ secretNamespace	string	0	n
  shareName	string	1	w	""
 ~core.v1.AzureFileVolumeSource
  readOnly	bool	0	o
@@ -806,7 +806,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  volumeHandle	string	1	w	""
 ~core.v1.CSIVolumeSource
  driver	string	1	w	""
- fsType	string	0	o
+ fsType	string	0	k
  nodePublishSecretRef	~core.v1.LocalObjectReference	0	k
  readOnly	bool	0	k
  volumeAttributes	map-of string	0	o
@@ -846,7 +846,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  path	string	1	w	""
  signerName	string	0	k
 ~core.v1.ComponentCondition
- error	string	0	k
+ error	string	0	o
  message	string	0	o
  status	string	1	w	""
  type	string	1	w	""
@@ -925,7 +925,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  requestName	string	1	w	""
  resourceName	string	1	w	""
 ~core.v1.ContainerImage
- names	array-of string	0	o			atomic
+ names	array-of string	0	w			atomic
  sizeBytes	int64	0	o
 ~core.v1.ContainerPort
  containerPort	int32	1	w	0
@@ -1123,14 +1123,14 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  readOnly	bool	0	o
 ~core.v1.GRPCAction
  port	int32	1	w	0
- service	string	0	k	""
+ service	string	0	n	""
 ~core.v1.GitRepoVolumeSource
  directory	string	0	o
  repository	string	1	w	""
  revision	string	0	o
 ~core.v1.GlusterfsPersistentVolumeSource
  endpoints	string	1	w	""
- endpointsNamespace	string	0	o
+ endpointsNamespace	string	0	k
  path	string	1	w	""
  readOnly	bool	0	o
 ~core.v1.GlusterfsVolumeSource
@@ -1141,7 +1141,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  host	string	0	o
  httpHeaders	array-of ~core.v1.HTTPHeader	0	o			atomic
  path	string	0	o
- port	IntOrString	1	k
+ port	IntOrString	1	w
  scheme	string	0	o		HTTP,HTTPS
 ~core.v1.HTTPHeader
  name	string	1	w	""
@@ -1158,7 +1158,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  chapAuthDiscovery	bool	0	o
  chapAuthSession	bool	0	o
  fsType	string	0	o
- initiatorName	string	0	o
+ initiatorName	string	0	k
  iqn	string	1	w	""
  iscsiInterface	string	0	o	"default"
  lun	int32	1	w	0
@@ -1170,7 +1170,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  chapAuthDiscovery	bool	0	o
  chapAuthSession	bool	0	o
  fsType	string	0	o
- initiatorName	string	0	o
+ initiatorName	string	0	k
  iqn	string	1	w	""
  iscsiInterface	string	0	o	"default"
  lun	int32	1	w	0
@@ -1229,7 +1229,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
 ~core.v1.LocalObjectReference			atomic
  name	string	0	o	""
 ~core.v1.LocalVolumeSource
- fsType	string	0	o
+ fsType	string	0	k
  path	string	1	w	""
 ~core.v1.ModifyVolumeStatus
  status	string	1	w	""	InProgress,Infeasible,Pending
@@ -1288,7 +1288,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
 ~core.v1.NodeConfigStatus
  active	~core.v1.NodeConfigSource	0	k
  assigned	~core.v1.NodeConfigSource	0	k
- error	string	0	k
+ error	string	0	o
  lastKnownGood	~core.v1.NodeConfigSource	0	k
 ~core.v1.NodeDaemonEndpoints
  kubeletEndpoint	~core.v1.DaemonEndpoint	0	w	{}
@@ -1402,7 +1402,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  allocatedResources	map-of Quantity	0	o
  capacity	map-of Quantity	0	o
  conditions	array-of ~core.v1.PersistentVolumeClaimCondition	0	o			map	type		type	merge
- currentVolumeAttributesClassName	string	0	o
+ currentVolumeAttributesClassName	string	0	k
  modifyVolumeStatus	~core.v1.ModifyVolumeStatus	0	k
  phase	string	0	o		Bound,Lost,Pending
 ~core.v1.PersistentVolumeClaimTemplate
@@ -1598,7 +1598,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  podIPs	array-of ~core.v1.PodIP	0	o			map	ip		ip	merge
  qosClass	string	0	o		BestEffort,Burstable,Guaranteed
  reason	string	0	o
- resize	string	0	k
+ resize	string	0	o
  resourceClaimStatuses	array-of ~core.v1.PodResourceClaimStatus	0	o			map	name		name	merge,retainKeys
  resources	~core.v1.ResourceRequirements	0	k
  startTime	Time	0	k
@@ -1639,7 +1639,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  timeoutSeconds	int32	0	o
 ~core.v1.ProjectedVolumeSource
  defaultMode	int32	0	k
- sources	array-of ~core.v1.VolumeProjection	0	o			atomic
+ sources	array-of ~core.v1.VolumeProjection	0	w			atomic
 ~core.v1.QuobyteVolumeSource
  group	string	0	o
  readOnly	bool	0	o
@@ -1699,7 +1699,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  request	string	0	o
 ~core.v1.ResourceFieldSelector			atomic
  containerName	string	0	o
- divisor	Quantity	0	k
+ divisor	Quantity	0	w
  resource	string	1	w	""
 ~core.v1.ResourceHealth
  health	string	0	o
@@ -1740,7 +1740,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  gateway	string	1	w	""
  protectionDomain	string	0	o
  readOnly	bool	0	o
- secretRef	~core.v1.SecretReference	1	k
+ secretRef	~core.v1.SecretReference	1	n
  sslEnabled	bool	0	o
  storageMode	string	0	o	"ThinProvisioned"
  storagePool	string	0	o
@@ -1751,7 +1751,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  gateway	string	1	w	""
  protectionDomain	string	0	o
  readOnly	bool	0	o
- secretRef	~core.v1.LocalObjectReference	1	k
+ secretRef	~core.v1.LocalObjectReference	1	n
  sslEnabled	bool	0	o
  storageMode	string	0	o	"ThinProvisioned"
  storagePool	string	0	o
@@ -1844,7 +1844,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  nodePort	int32	0	o
  port	int32	1	w	0
  protocol	string	0	o	"TCP"	SCTP,TCP,UDP
- targetPort	IntOrString	0	k
+ targetPort	IntOrString	0	w
 ~core.v1.ServiceSpec
  allocateLoadBalancerNodePorts	bool	0	k
  clusterIP	string	0	o
@@ -1890,7 +1890,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  value	string	1	w	""
 ~core.v1.TCPSocketAction
  host	string	0	o
- port	IntOrString	1	k
+ port	IntOrString	1	w
 ~core.v1.Taint
  effect	string	1	w	""	NoExecute,NoSchedule,PreferNoSchedule
  key	string	1	w	""
@@ -1917,11 +1917,11 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  topologyKey	string	1	w	""
  whenUnsatisfiable	string	1	w	""	DoNotSchedule,ScheduleAnyway
 ~core.v1.TypedLocalObjectReference			atomic
- apiGroup	string	0	k
+ apiGroup	string	0	n
  kind	string	1	w	""
  name	string	1	w	""
 ~core.v1.TypedObjectReference
- apiGroup	string	0	k
+ apiGroup	string	0	n
  kind	string	1	w	""
  name	string	1	w	""
  namespace	string	0	k
@@ -2076,7 +2076,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  spec	~flowcontrol.v1.FlowSchemaSpec	0	w	{}
  status	~flowcontrol.v1.FlowSchemaStatus	0	w	{}
 ~flowcontrol.v1.FlowSchemaCondition
- lastTransitionTime	Time	0	k
+ lastTransitionTime	Time	0	w
  message	string	0	o
  reason	string	0	o
  status	string	0	o
@@ -2088,7 +2088,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  metadata	^v1.ListMeta	0	w	{}
 ~flowcontrol.v1.FlowSchemaSpec
  distinguisherMethod	~flowcontrol.v1.FlowDistinguisherMethod	0	k
- matchingPrecedence	int32	0	o	0
+ matchingPrecedence	int32	0	w	0
  priorityLevelConfiguration	~flowcontrol.v1.PriorityLevelConfigurationReference	1	w	{}
  rules	array-of ~flowcontrol.v1.PolicyRulesWithSubjects	0	o			atomic
 ~flowcontrol.v1.FlowSchemaStatus
@@ -2102,7 +2102,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  borrowingLimitPercent	int32	0	k
  lendablePercent	int32	0	k
  limitResponse	~flowcontrol.v1.LimitResponse	0	w	{}
- nominalConcurrencyShares	int32	0	k
+ nominalConcurrencyShares	int32	0	n
 ~flowcontrol.v1.NonResourcePolicyRule
  nonResourceURLs	array-of string	1	w			set
  verbs	array-of string	1	w			set
@@ -2117,7 +2117,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  spec	~flowcontrol.v1.PriorityLevelConfigurationSpec	0	w	{}
  status	~flowcontrol.v1.PriorityLevelConfigurationStatus	0	w	{}
 ~flowcontrol.v1.PriorityLevelConfigurationCondition
- lastTransitionTime	Time	0	k
+ lastTransitionTime	Time	0	w
  message	string	0	o
  reason	string	0	o
  status	string	0	o
@@ -2136,13 +2136,13 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
 ~flowcontrol.v1.PriorityLevelConfigurationStatus
  conditions	array-of ~flowcontrol.v1.PriorityLevelConfigurationCondition	0	o			map	type		type	merge
 ~flowcontrol.v1.QueuingConfiguration
- handSize	int32	0	k	0
- queueLengthLimit	int32	0	k	0
- queues	int32	0	k	0
+ handSize	int32	0	w	0
+ queueLengthLimit	int32	0	w	0
+ queues	int32	0	w	0
 ~flowcontrol.v1.ResourcePolicyRule
  apiGroups	array-of string	1	w			set
  clusterScope	bool	0	o
- namespaces	array-of string	0	o			set
+ namespaces	array-of string	0	w			set
  resources	array-of string	1	w			set
  verbs	array-of string	1	w			set
 ~flowcontrol.v1.ServiceAccountSubject
@@ -2158,7 +2158,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
 ~networking.v1.HTTPIngressPath
  backend	~networking.v1.IngressBackend	1	w	{}
  path	string	0	o
- pathType	string	1	k		Exact,ImplementationSpecific,Prefix
+ pathType	string	1	n		Exact,ImplementationSpecific,Prefix
 ~networking.v1.HTTPIngressRuleValue
  paths	array-of ~networking.v1.HTTPIngressPath	1	w			atomic
 ~networking.v1.IPAddress		networking.k8s.io/v1/IPAddress
@@ -2196,11 +2196,11 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  kind	string	0	o
  metadata	^v1.ListMeta	0	w	{}
 ~networking.v1.IngressClassParametersReference
- apiGroup	string	0	o
+ apiGroup	string	0	k
  kind	string	1	w	""
  name	string	1	w	""
- namespace	string	0	o
- scope	string	0	k
+ namespace	string	0	k
+ scope	string	0	n
 ~networking.v1.IngressClassSpec
  controller	string	0	o
  parameters	~networking.v1.IngressClassParametersReference	0	k
@@ -2641,7 +2641,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  allocatable	~storage.v1.VolumeNodeResources	0	k
  name	string	1	w	""
  nodeID	string	1	w	""
- topologyKeys	array-of string	0	o			atomic
+ topologyKeys	array-of string	0	w			atomic
 ~storage.v1.CSINodeList		storage.k8s.io/v1/CSINodeList
  apiVersion	string	0	o
  items	array-of ~storage.v1.CSINode	1	w
@@ -2672,7 +2672,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  parameters	map-of string	0	o
  provisioner	string	1	w	""
  reclaimPolicy	string	0	k		Delete,Recycle,Retain
- volumeBindingMode	string	0	o		Immediate,WaitForFirstConsumer
+ volumeBindingMode	string	0	k		Immediate,WaitForFirstConsumer
 ~storage.v1.StorageClassList		storage.k8s.io/v1/StorageClassList
  apiVersion	string	0	o
  items	array-of ~storage.v1.StorageClass	1	w
@@ -2694,7 +2694,7 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  metadata	^v1.ListMeta	0	w	{}
 ~storage.v1.VolumeAttachmentSource
  inlineVolumeSpec	~core.v1.PersistentVolumeSpec	0	k
- persistentVolumeName	string	0	o
+ persistentVolumeName	string	0	k
 ~storage.v1.VolumeAttachmentSpec
  attacher	string	1	w	""
  nodeName	string	1	w	""
@@ -2717,8 +2717,8 @@ export const fieldTable = `~admissionregistration.v1.ApplyConfiguration
  metadata	^v1.ListMeta	0	w	{}
 ~storage.v1.VolumeError
  errorCode	int32	0	k
- message	string	0	k
- time	Time	0	k
+ message	string	0	o
+ time	Time	0	w
 ~storage.v1.VolumeNodeResources
  count	int32	0	k
 io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition
@@ -2726,7 +2726,7 @@ io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDef
  format	string	0	o
  jsonPath	string	1	w	""
  name	string	1	w	""
- priority	int32	0	k
+ priority	int32	0	o
  type	string	1	w	""
 io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceConversion
  strategy	string	1	w	""
@@ -2738,7 +2738,7 @@ io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitio
  spec	io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionSpec	1	w	{}
  status	io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus	0	w	{}
 io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition
- lastTransitionTime	Time	0	k
+ lastTransitionTime	Time	0	w
  message	string	0	o
  observedGeneration	int64	0	o
  reason	string	0	o
@@ -2760,7 +2760,7 @@ io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitio
  conversion	io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceConversion	0	k
  group	string	1	w	""
  names	io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames	1	w	{}
- preserveUnknownFields	bool	0	k
+ preserveUnknownFields	bool	0	o
  scope	string	1	w	""
  versions	array-of io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion	1	w			atomic
 io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus
@@ -2771,7 +2771,7 @@ io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitio
 io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion
  additionalPrinterColumns	array-of io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition	0	o			atomic
  deprecated	bool	0	o
- deprecationWarning	string	0	o
+ deprecationWarning	string	0	k
  name	string	1	w	""
  schema	io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceValidation	0	k
  selectableFields	array-of io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.SelectableField	0	o			atomic
@@ -2779,7 +2779,7 @@ io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitio
  storage	bool	1	w	false
  subresources	io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources	0	k
 io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceScale
- labelSelectorPath	string	0	o
+ labelSelectorPath	string	0	k
  specReplicasPath	string	1	w	""
  statusReplicasPath	string	1	w	""
 io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceStatus
@@ -2793,7 +2793,7 @@ io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ExternalDocumentation
  url	string	0	o
 io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSON
 io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps
- $ref	string	0	o
+ $ref	string	0	k
  $schema	string	0	o
  additionalItems	io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaPropsOrBool	0	k
  additionalProperties	io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaPropsOrBool	0	k
@@ -2833,8 +2833,8 @@ io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps
  x-kubernetes-embedded-resource	bool	0	o
  x-kubernetes-int-or-string	bool	0	o
  x-kubernetes-list-map-keys	array-of string	0	o			atomic
- x-kubernetes-list-type	string	0	o
- x-kubernetes-map-type	string	0	o
+ x-kubernetes-list-type	string	0	k
+ x-kubernetes-map-type	string	0	k
  x-kubernetes-preserve-unknown-fields	bool	0	k
  x-kubernetes-validations	array-of io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule	0	o			map	rule		rule	merge
 io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaPropsOrArray
@@ -2852,7 +2852,7 @@ io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule
  message	string	0	o
  messageExpression	string	0	o
  optionalOldSelf	bool	0	k
- reason	string	0	o		FieldValueDuplicate,FieldValueForbidden,FieldValueInvalid,FieldValueRequired
+ reason	string	0	k		FieldValueDuplicate,FieldValueForbidden,FieldValueInvalid,FieldValueRequired
  rule	string	1	w	""
 io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookClientConfig
  caBundle	bytes	0	o
@@ -2943,7 +2943,7 @@ io.k8s.apimachinery.pkg.api.resource.Scale		undefined/resource/Scale
 ^v1.MicroTime	MicroTime
 ^v1.ObjectMeta
  annotations	map-of string	0	o
- creationTimestamp	Time	0	w
+ creationTimestamp	Time	0	o
  deletionGracePeriodSeconds	int64	0	k
  deletionTimestamp	Time	0	k
  finalizers	array-of string	0	o			set				merge
@@ -2995,7 +2995,7 @@ io.k8s.apimachinery.pkg.api.resource.Scale		undefined/resource/Scale
  uid	string	0	o
 ^v1.Time	Time
 ^v1.WatchEvent
- object	RawExtension	1	k
+ object	RawExtension	1	w
  type	string	1	w	""
 io.k8s.apimachinery.pkg.runtime.RawExtension	RawExtension
 io.k8s.apimachinery.pkg.util.intstr.IntOrString	IntOrString
@@ -3020,7 +3020,7 @@ io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIService		apiregistration.k
  spec	io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec	0	w	{}
  status	io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus	0	w	{}
 io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition
- lastTransitionTime	Time	0	k
+ lastTransitionTime	Time	0	w
  message	string	0	o
  reason	string	0	o
  status	string	1	w	""

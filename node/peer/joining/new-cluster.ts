@@ -15,6 +15,7 @@ import { apiAddressOf } from '../../objects/services/fixed-addresses.ts'
 import { hostsOf } from '../addresses.ts'
 import { firstKeys } from '../keys/cluster-keys.ts'
 import type { ClusterFile, DataDirectory, PeerIdentity } from '../data-directory.ts'
+import { featureLevelKey } from '../../../protocol/state/rows.ts'
 import { clusterKey, isObject, nameKeyOf, parseObject, peerKeyOf, peerRecord, putJson, type ClusterRecord } from '../records.ts'
 import { newCertificates } from '../keys/renewal.ts'
 import { locationOf } from './tunnel-places.ts'
@@ -58,8 +59,11 @@ export async function initCluster(directory: DataDirectory, options: FoundOption
   return identity
 }
 
-/** The first transaction as initCluster left it, with the addresses that are known by now. */
-export function firstTransaction(text: string, self: string, addresses: readonly string[]): Transaction {
+/**
+ * The first transaction as initCluster left it, with the addresses that are known by now. The cluster begins at the feature level of its
+ * founder, so that its first request is answered like all later ones.
+ */
+export function firstTransaction(text: string, self: string, addresses: readonly string[], featureLevel: number): Transaction {
   const value = required(parseObject(Buffer.from(text)), 'the first transaction')
   const record = required(peerRecord(parseObject(Buffer.from(JSON.stringify(value['peer'])))), 'the first peer')
   const peer = record.addresses.length > 0 ? record : { ...record, addresses }
@@ -70,6 +74,7 @@ export function firstTransaction(text: string, self: string, addresses: readonly
       ...Object.entries(isObject(value['keys']) ? value['keys'] : {}).map(([at, sealed]) => putJson(at, sealed)),
       putJson(nameKeyOf(record.name), self),
       putJson(peerKeyOf(self), peer),
+      putJson(featureLevelKey, featureLevel),
     ],
   }
 }

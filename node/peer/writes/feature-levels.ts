@@ -7,6 +7,7 @@ import type { Condition, Transaction, TransactionResult } from '../../../protoco
 import { featureLevelKey } from '../../../protocol/state/rows.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
+import { newestRelease, type Release, releaseAt } from '../../base/releases.ts'
 import type { StateReader } from '../../store/types.ts'
 import { featureLevelUnknown, noAgreement } from '../errors.ts'
 import { levelSettleMs, levelTimeoutMs } from '../limits.ts'
@@ -31,30 +32,36 @@ export function agreedLevel(store: StateReader): number {
   return parseNumber(store.get(featureLevelKey)?.value) ?? 0
 }
 
+/** Answers which release of Kubernetes the cluster speaks. Every request asks; levels never fall, so the newest is not looked up again. */
+export function agreedRelease(store: StateReader): () => Release {
+  let release: Release | undefined
+  return () => (release === newestRelease ? release : release = releaseAt(agreedLevel(store)))
+}
+
 /** Holds against a change of the agreed level: what was decided by it is refused when it was raised meanwhile. */
 export const levelUnchanged = (store: StateReader): Condition => unchanged(store, featureLevelKey)
 
 export class FeatureLevels {
   readonly #deps: FeatureLevelsDeps
   readonly #self: PeerId
-  readonly #known: number
+  /** The highest level of this build. */
+  readonly known: number
   #busy = false
   /** The state at this index left nothing to do. */
   #restsAtIndex: number | undefined
   /** Since when this daemon has run with all its parts. */
   #loadedMs: number | undefined
 
-  /** `known`: the highest level of this build. */
   constructor(deps: FeatureLevelsDeps, self: PeerId, known: number) {
     this.#deps = deps
     this.#self = self
-    this.#known = known
+    this.known = known
   }
 
   /** Throws SHOAL_FEATURE_LEVEL_UNKNOWN when the cluster uses what this build does not know. */
   check(): void {
     const agreed = agreedLevel(this.#deps.store)
-    if (agreed > this.#known) throw featureLevelUnknown.make({ agreed, known: this.#known })
+    if (agreed > this.known) throw featureLevelUnknown.make({ agreed, known: this.known })
   }
 
   /** The daemon runs with all its parts. */
@@ -85,7 +92,7 @@ export class FeatureLevels {
   /** This peer has said its level, and the agreed one can be no higher while it is a member. */
   #isSettled(): boolean {
     const { store } = this.#deps
-    return agreedLevel(store) === this.#known && parseNumber(store.get(levelKeyOf(this.#self))?.value) === this.#known
+    return agreedLevel(store) === this.known && parseNumber(store.get(levelKeyOf(this.#self))?.value) === this.known
   }
 
   async #announce(): Promise<void> {
@@ -93,11 +100,11 @@ export class FeatureLevels {
     const key = levelKeyOf(this.#self)
     const member = peerKeyOf(this.#self)
     const said = parseNumber(store.get(key)?.value)
-    if (store.get(member) === undefined || said === this.#known) return
+    if (store.get(member) === undefined || said === this.known) return
     // One that has said nothing yet is new here, and has no build to return to.
-    const mayGoBack = said !== undefined && said < this.#known
+    const mayGoBack = said !== undefined && said < this.known
     if (mayGoBack && (this.#loadedMs === undefined || clock.bootMs() - this.#loadedMs < levelSettleMs)) return
-    await commit({ conditions: [{ kind: 'present', key: member, live: false }], writes: [putJson(key, this.#known)] }, levelTimeoutMs)
+    await commit({ conditions: [{ kind: 'present', key: member, live: false }], writes: [putJson(key, this.known)] }, levelTimeoutMs)
   }
 
   async #raise(): Promise<void> {
