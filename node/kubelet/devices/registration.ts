@@ -4,7 +4,7 @@
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Startable } from '../../base/lifecycle.ts'
-import { qualifiedName } from '../../objects/names.ts'
+import { isExtendedResource } from '../../objects/devices/extended-resources.ts'
 import { pluginRefused } from '../errors.ts'
 import type { Plugin, PluginHandler } from '../plugins/types.ts'
 import { RpcServer } from '../rpc-server.ts'
@@ -16,10 +16,6 @@ interface RegisterMessage {
   readonly endpoint: string
   readonly resourceName: string
 }
-
-/** Whether plugins may serve it: the resources of Kubernetes itself are not theirs, and quotas must be able to name it. */
-const isExtendedResource = (name: string): boolean =>
-  name.includes('/') && !name.includes('kubernetes.io/') && !name.startsWith('requests.') && qualifiedName(`requests.${name}`).length === 0
 
 function check(resource: string, versions: readonly string[]): void {
   const refused = (reason: string): Error => pluginRefused.make({ plugin: resource, reason })

@@ -1,0 +1,23 @@
+// The limits of the search for devices and of the wait for them, and what happens at each.
+
+/**
+ * Steps of the search on one Node: a step is one device that is tried for one request. At the bound the Node is out for this attempt,
+ * and the Pod is told so. Kubernetes bounds the search by time instead; steps give the same decision on every machine.
+ */
+export const nodeStepsMost = 100_000
+/** Steps for all Nodes of one attempt together. Beyond them each further Node gets `nodeStepsLeast`, which is enough for plain claims. */
+export const attemptStepsMost = 500_000
+export const nodeStepsLeast = 2_000
+/** So many units of a selector's cost count as one step. */
+export const selectorCostPerStep = 20
+
+/** Selectors that are kept compiled, with their verdicts on devices; at the bound all are compiled anew. */
+export const selectorsKept = 256
+
+/** Longest wait for a driver to say that a device is ready for its Pod; then the device is given back, and the Pod is tried again. */
+export const deviceBindingMostMs = 600_000
+
+/** Pause before a write to a claim is repeated whose outcome is unknown. */
+export const claimWriteRetryMs = 1_000
+/** How often a write to a claim begins anew because somebody else changed the claim; then the Pod is tried again. */
+export const claimConflictsMost = 20

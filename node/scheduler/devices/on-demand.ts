@@ -1,0 +1,74 @@
+// Stands in for the scheduler's part for devices until a Pod needs it. A cluster without claims loads none of it and follows none of
+// its kinds; one with device plugins only follows the classes, which may stand for the same resources.
+import type { Informer } from '../../client/informer.ts'
+import { deviceClasses } from '../../client/resource-types.ts'
+import { hasClaims } from '../../objects/devices/claims.ts'
+import { classOfResource } from '../../objects/devices/extended-resources.ts'
+import type { Pod } from '../../objects/generated/core-v1.ts'
+import type { DeviceClass } from '../../objects/generated/resource-v1.ts'
+import type { DeviceBinder } from './binder.ts'
+import type { DeviceAttempt, DeviceSchedulingDeps } from './types.ts'
+
+function extendedResourcesOf({ spec }: Pod): readonly string[] {
+  const containers = [...spec?.initContainers ?? [], ...spec?.containers ?? []]
+  return containers.flatMap(({ resources }) => Object.keys(resources?.requests ?? {})).filter((name) => name.includes('/'))
+}
+
+const mayNeedDevices = (pod: Pod): boolean => hasClaims(pod) || extendedResourcesOf(pod).length > 0
+
+/** See the head of this file. It ends with the scheduler's informers. */
+export class DevicesOnDemand {
+  readonly #deps: DeviceSchedulingDeps
+  readonly #failed: (error: unknown) => void
+  #classes: Informer<DeviceClass> | undefined
+  #binder: DeviceBinder | undefined
+  #isLoading = false
+
+  /** `failed` is told if the part cannot be loaded; the next Pod that needs it tries again. */
+  constructor(deps: DeviceSchedulingDeps, failed: (error: unknown) => void) {
+    this.#deps = deps
+    this.#failed = failed
+  }
+
+  /** Undefined if the Pod needs no claim. `later` while that is not known, or the devices are not: `changed` is called when they are. */
+  attempt(pod: Pod): DeviceAttempt | 'later' | undefined {
+    if (!mayNeedDevices(pod)) return undefined
+    const classes = this.#followClasses()
+    if (!classes.hasSynced()) return 'later'
+    const isNeeded = hasClaims(pod) || extendedResourcesOf(pod).some((resource) => classOfResource(resource, classes.cache.list()) !== undefined)
+    if (!isNeeded) return undefined
+    if (this.#binder === undefined && !this.#isLoading) this.#load().catch(this.#failed)
+    return this.#binder?.attempt(pod) ?? 'later'
+  }
+
+  /** Pods that have nothing to do but wait for a driver. */
+  get waitingPods(): number {
+    return this.#binder?.waitingPods ?? 0
+  }
+
+  #changed(): void {
+    if (!this.#deps.signal.aborted) this.#deps.changed(mayNeedDevices)
+  }
+
+  #followClasses(): Informer<DeviceClass> {
+    if (this.#classes !== undefined) return this.#classes
+    this.#classes = this.#deps.informers.of(deviceClasses)
+    this.#classes.onChange(() => this.#changed())
+    void this.#classes.whenSynced(this.#deps.signal).then(() => this.#changed())
+    return this.#classes
+  }
+
+  async #load(): Promise<void> {
+    this.#isLoading = true
+    try {
+      const { DeviceBinder } = await import('./binder.ts')
+      if (this.#deps.signal.aborted) return
+      const binder = new DeviceBinder(this.#deps, () => this.#changed())
+      await this.#deps.informers.whenSynced(this.#deps.signal)
+      this.#binder = binder
+      this.#changed()
+    } finally {
+      this.#isLoading = false
+    }
+  }
+}
