@@ -14,6 +14,7 @@ import { csiStorageCapacities } from './storage/csi-storage-capacity.ts'
 import { customResourceDefinitions } from './custom/custom-resource-definition.ts'
 import { daemonSets } from './workloads/daemon-set.ts'
 import { deployments } from './workloads/deployment.ts'
+import { deviceClasses, resourceClaims, resourceClaimTemplates, resourceSlices } from './devices/kinds.ts'
 import { endpoints } from './networking/endpoints.ts'
 import { endpointSlices } from './networking/endpoint-slice.ts'
 import { events, newEvents } from './event.ts'
@@ -69,6 +70,7 @@ export const resources: readonly ResourceDefinition[] = [
   podDisruptionBudgets,
   ingressClasses, ingresses, networkPolicies,
   clusterRoleBindings, clusterRoles, roleBindings, roles,
+  deviceClasses, resourceClaims, resourceClaimTemplates, resourceSlices,
   priorityClasses,
   csiDrivers, csiNodes, csiStorageCapacities, storageClasses, volumeAttachments,
   addressPools,

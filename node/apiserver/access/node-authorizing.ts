@@ -1,13 +1,14 @@
-// What a node may ask of the API by itself: what its own Pods refer to, its own Node, lease and CSINode, and what every node needs.
-// What it may write in them is a matter of admission (admission/node-restriction.ts). Guests may follow a few kinds more. Pure but for the
+// What a node may ask of the API by itself: what its own Pods refer to, its own Node, lease, CSINode and slices of devices, and what every
+// node needs. What it may write in them is a matter of admission (admission/node-restriction.ts). Guests may follow a few kinds more. Pure but for the
 // view of the objects. Source: Kubernetes documentation, "Using Node Authorization"; the feature AuthorizeNodeWithSelectors as in 1.32.
 import { bootstrapPolicy } from '../../identity/bootstrap-policy.ts'
 import { covers, rulesOf } from '../../identity/rbac.ts'
 import type { AccessAttributes, Decision } from '../../identity/rbac.ts'
-import { objectIn, stringIn } from '../../objects/access.ts'
+import { objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { isMirrorPod, podReferences, volumeSecrets } from '../../objects/pods/references.ts'
 import type { PodReferences } from '../../objects/pods/references.ts'
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
+import type { ResourceSlice } from '../../objects/generated/resource-v1.ts'
 import type { VolumeAttachment } from '../../objects/generated/storage-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -117,6 +118,9 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
     if (asked.subresource !== '') return 'cannot authorize CSINode subresources'
     return asked.verb === 'create' || asked.name === asked.node || 'can only access CSINode with the same name as the requesting node'
   }],
+  ['resource.k8s.io/resourceclaims', gettable((asked, view) =>
+    somePod(asked, view, (pod, namespace) => namespace === asked.namespace && deviceClaimsOf(pod).includes(asked.name)))],
+  ['resource.k8s.io/resourceslices', decideSlice],
   ['/nodes', decideNode],
   ['/pods', decidePod],
 ])
@@ -143,6 +147,28 @@ function decidePod(asked: Asked, view: NodeView): true | string {
   const pod: JsonOf<Pod> | undefined = name === '' ? undefined : view.find('', 'pods', namespace, name)
   return related(asked, stringIn(pod, 'spec', 'nodeName') === node)
 }
+
+/** Which Node a new slice is for, admission sees. */
+function decideSlice(asked: Asked, view: NodeView): true | string {
+  const { verb, subresource, node, name, selectedNode } = asked
+  if (subresource !== '') return 'cannot authorize ResourceSlice subresources'
+  // A slice may name the pool of another machine, and so hide that one's devices. A kubelet only removes slices.
+  if (changing.includes(verb) && view.isGuest(node)) return 'a guest can only read and delete its ResourceSlices'
+  if (verb === 'create') return true
+  if (verb === 'list' || verb === 'watch' || verb === 'deletecollection') {
+    return selectedNode === node || 'can only list/watch/deletecollection resourceslices with nodeName field selector'
+  }
+  if (!['get', ...changing, 'delete'].includes(verb)) return 'only the following verbs are allowed for a ResourceSlice: get, watch, list, create, update, patch, delete, deletecollection'
+  const slice: JsonOf<ResourceSlice> | undefined = view.find('resource.k8s.io', 'resourceslices', '', name)
+  return related(asked, stringIn(slice, 'spec', 'nodeName') === node)
+}
+
+/** The names of the Pod's claims of devices: those that it names, and those that were made for it. */
+const deviceClaimsOf = (pod: JsonOf<Pod>): readonly string[] => [
+  ...objectsIn(pod, 'spec', 'resourceClaims').map((entry) => stringIn(entry, 'resourceClaimName')),
+  ...objectsIn(pod, 'status', 'resourceClaimStatuses').map((entry) => stringIn(entry, 'resourceClaimName')),
+  stringIn(pod, 'status', 'extendedResourceClaimStatus', 'resourceClaimName'),
+]
 
 /** Objects of the state are never changed, so each Pod is looked through once. */
 const known = new WeakMap<JsonObject, PodReferences>()

@@ -1,6 +1,6 @@
-// Keeps a node's own credentials to that node's objects: what it may write in its Node, its Pods and their claims, its lease and its
-// CSINode, and for whom it gets tokens. Guests may also write in volumes, and their Nodes say that they are guests. What a node may read is
-// decided before (../node-authorizing.ts). Resource slices are not served, so there is no rule for them.
+// Keeps a node's own credentials to that node's objects: what it may write in its Node, its Pods and their claims, its lease, its slices
+// and its CSINode, and for whom it gets tokens. Guests may also write in volumes, and their Nodes say that they are guests. What a node may read is
+// decided before (../access/node-authorizing.ts).
 // Source: Kubernetes documentation, "NodeRestriction"; the messages are the reference's.
 import { loadX509 } from '../../identity/ca.ts'
 import { nodeOf } from '../../identity/users.ts'
@@ -38,6 +38,7 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
     return name === node ? undefined : 'can only access node lease with the same name as the requesting node'
   }],
   ['storage.k8s.io/csinodes', ({ name }, node) => (name === node ? undefined : 'can only access CSINode with the same name as the requesting node')],
+  ['resource.k8s.io/resourceslices', judgeSlice],
   ['certificates.k8s.io/certificatesigningrequests', judgeSigningRequest],
 ])
 
@@ -69,6 +70,10 @@ const podRules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
     const [pod, old]: readonly (JsonOf<Pod> | undefined)[] = [request.object, request.old]
     if (homeOf(old) !== node) return `node "${node}" can only update pod status for pods with spec.nodeName set to itself`
     if (!isEqual(objectIn(pod, 'metadata', 'labels'), objectIn(old, 'metadata', 'labels'))) return `node "${node}" cannot update labels through pod status`
+    // By these two a node may read claims.
+    if (!isEqual(objectIn(pod, 'status', 'extendedResourceClaimStatus'), objectIn(old, 'status', 'extendedResourceClaimStatus'))) {
+      return `node "${node}" cannot update extended resource claim status`
+    }
     return isEqual(listIn(pod, 'status', 'resourceClaimStatuses'), listIn(old, 'status', 'resourceClaimStatuses')) ? undefined : `node "${node}" cannot update resource claim statues`
   }],
   ['eviction', async (request, node, world) => {
@@ -195,6 +200,12 @@ function judgeClaimStatus(request: AdmissionRequest, node: string): Answer {
     status: withFields(objectIn(claim, 'status'), { capacity: undefined, conditions: undefined, allocatedResources: undefined, allocatedResourceStatuses: undefined }),
   })
   return isEqual(rest(request.object), rest(request.old ?? {})) ? undefined : `node "${node}" is not allowed to update fields other than status.capacity and status.conditions`
+}
+
+/** A slice's Node never changes, so an update has been judged by the stored one. */
+function judgeSlice({ operation, object }: AdmissionRequest, node: string): Answer {
+  if (operation === 'update' || stringIn(object, 'spec', 'nodeName') === node) return undefined
+  return `can only ${operation} ResourceSlice with the same NodeName as the requesting node`
 }
 
 /** Tokens are for Pods that run on the node, and die with them. */

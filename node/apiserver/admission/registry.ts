@@ -2,6 +2,7 @@
 import type { JsonObject } from '../../objects/json.ts'
 import { defaultIngressClass } from './default-ingress-class.ts'
 import { defaultTolerations } from './default-tolerations.ts'
+import { deviceClaims } from './device-claims.ts'
 import { certificateRequests } from './certificate-requests.ts'
 import { readableExpressions } from './expressions.ts'
 import { ingressWarnings } from './ingress-warnings.ts'
@@ -26,7 +27,7 @@ const plugins: readonly AdmissionPlugin[] = [
 ]
 
 /** Those that only judge, and see what everybody has made of the object. */
-const judges: readonly AdmissionPlugin[] = [mountableSecrets, podSecurity, ingressWarnings]
+const judges: readonly AdmissionPlugin[] = [mountableSecrets, podSecurity, ingressWarnings, deviceClaims]
 
 /**
  * Asks what guards nodes, webhooks and policies about what is sent to a subresource and stored nowhere: a stream that opens, an eviction, a
