@@ -2,7 +2,7 @@
 // decision on: first as pending here, then by its claim. A scheduler that takes the work over lists the claims anew, and the writes of
 // the one before it are refused by then, so it needs nothing from here.
 import { timestamp } from '../../base/clock.ts'
-import { ifNotFound } from '../../client/errors.ts'
+import { ApiError, ifNotFound } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import type { Informer } from '../../client/informer.ts'
 import { type Change, keyOf } from '../../client/object-cache.ts'
@@ -73,7 +73,10 @@ export class DeviceBinder {
   /** Begins an attempt to place the Pod. */
   attempt(pod: Pod): DeviceAttempt {
     const plan = new DevicePlan(pod, this.#state())
-    return { plan, bind: (node) => this.#bind(pod, node, plan), release: () => this.#release(pod, plan) }
+    const release = (): Promise<void> => this.#release(pod, plan).catch((error: unknown) => {
+      this.#deps.logger.debug('devices that stand in the way of a Pod could not be let go', { pod: keyOf(pod), error })
+    })
+    return { plan, bind: (node) => this.#bind(pod, node, plan), release }
   }
 
   #state(): DeviceState {
@@ -134,7 +137,8 @@ export class DeviceBinder {
     } catch (error) {
       // A Pod that holds some of its devices while it waits for the others could keep another from the same for ever.
       if (!this.#deps.signal.aborted) await Promise.allSettled(reserved.map((claim) => this.#writer.unreserve(claim, pod)))
-      throw error
+      // A quota, say, or a policy: the Pod is told.
+      throw error instanceof ApiError ? devicesNotBound.make({ reason: error.message }, error) : error
     } finally {
       const dropped = reservations.filter((reservation) => this.#pending.delete(reservation))
       if (dropped.length > 0) this.#freed()

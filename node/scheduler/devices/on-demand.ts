@@ -19,15 +19,12 @@ const mayNeedDevices = (pod: Pod): boolean => hasClaims(pod) || extendedResource
 /** See the head of this file. It ends with the scheduler's informers. */
 export class DevicesOnDemand {
   readonly #deps: DeviceSchedulingDeps
-  readonly #failed: (error: unknown) => void
   #classes: Informer<DeviceClass> | undefined
   #binder: DeviceBinder | undefined
   #isLoading = false
 
-  /** `failed` is told if the part cannot be loaded; the next Pod that needs it tries again. */
-  constructor(deps: DeviceSchedulingDeps, failed: (error: unknown) => void) {
+  constructor(deps: DeviceSchedulingDeps) {
     this.#deps = deps
-    this.#failed = failed
   }
 
   /** Undefined if the Pod needs no claim. `later` while that is not known, or the devices are not: `changed` is called when they are. */
@@ -37,7 +34,7 @@ export class DevicesOnDemand {
     if (!classes.hasSynced()) return 'later'
     const isNeeded = hasClaims(pod) || extendedResourcesOf(pod).some((resource) => classOfResource(resource, classes.cache.list()) !== undefined)
     if (!isNeeded) return undefined
-    if (this.#binder === undefined && !this.#isLoading) this.#load().catch(this.#failed)
+    if (this.#binder === undefined && !this.#isLoading) void this.#load()
     return this.#binder?.attempt(pod) ?? 'later'
   }
 
@@ -67,6 +64,8 @@ export class DevicesOnDemand {
       await this.#deps.informers.whenSynced(this.#deps.signal)
       this.#binder = binder
       this.#changed()
+    } catch (error) {
+      this.#deps.logger.warn('the scheduler could not load its part for devices, and tries again with the next Pod that needs it', { error })
     } finally {
       this.#isLoading = false
     }
