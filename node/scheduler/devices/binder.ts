@@ -62,6 +62,10 @@ export class DeviceBinder {
       this.#pools = undefined
       freed()
     })
+    deps.informers.of(pods).onChange(({ object, previous }) => {
+      const isNamed = previous !== undefined && !sameJson(previous.status?.resourceClaimStatuses, object.status?.resourceClaimStatuses)
+      if (isNamed && !deps.signal.aborted) deps.changed((pod) => pod.metadata.uid === object.metadata.uid)
+    })
     deps.signal.addEventListener('abort', () => this.#wakeAll(), { once: true })
   }
 

@@ -14,6 +14,9 @@ export const selectorCostPerStep = 20
 /** Selectors that are kept compiled, with their verdicts on devices; at the bound all are compiled anew. */
 export const selectorsKept = 256
 
+/** A new Pod waits so long for its claims to be made of templates before it is told that it does. */
+export const claimsAwaitedMs = 2_000
+
 /** Longest wait for a driver to say that a device is ready for its Pod; then the device is given back, and the Pod is tried again. */
 export const deviceBindingMostMs = 600_000
 

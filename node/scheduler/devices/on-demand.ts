@@ -2,11 +2,12 @@
 // its kinds; one with device plugins only follows the classes, which may stand for the same resources.
 import type { Informer } from '../../client/informer.ts'
 import { deviceClasses } from '../../client/resource-types.ts'
-import { hasClaims } from '../../objects/devices/claims.ts'
+import { hasClaims, referenceOf } from '../../objects/devices/claims.ts'
 import { classOfResource } from '../../objects/devices/extended-resources.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { DeviceClass } from '../../objects/generated/resource-v1.ts'
 import type { DeviceBinder } from './binder.ts'
+import { claimsAwaitedMs } from './limits.ts'
 import type { DeviceAttempt, DeviceSchedulingDeps } from './types.ts'
 
 function extendedResourcesOf({ spec }: Pod): readonly string[] {
@@ -35,7 +36,18 @@ export class DevicesOnDemand {
     const isNeeded = hasClaims(pod) || extendedResourcesOf(pod).some((resource) => classOfResource(resource, classes.cache.list()) !== undefined)
     if (!isNeeded) return undefined
     if (this.#binder === undefined && !this.#isLoading) void this.#load()
-    return this.#binder?.attempt(pod) ?? 'later'
+    return this.#binder === undefined || this.#awaitsClaims(pod) ? 'later' : this.#binder.attempt(pod)
+  }
+
+  /** Every Pod with a template lacks its claim for a moment, which is worth no warning. */
+  #awaitsClaims(pod: Pod): boolean {
+    const { uid = '', creationTimestamp = '' } = pod.metadata
+    const isLacking = (pod.spec?.resourceClaims ?? []).some((entry) => referenceOf(pod, entry).kind === 'notMade')
+    const leftMs = Date.parse(creationTimestamp) + claimsAwaitedMs - this.#deps.clock.wallMs()
+    // A creation in the future is that of another clock.
+    if (!isLacking || !(leftMs > 0 && leftMs <= claimsAwaitedMs)) return false
+    this.#deps.clock.after(leftMs, () => this.#changed((one) => one.metadata.uid === uid))
+    return true
   }
 
   /** Pods that have nothing to do but wait for a driver. */
@@ -43,8 +55,8 @@ export class DevicesOnDemand {
     return this.#binder?.waitingPods ?? 0
   }
 
-  #changed(): void {
-    if (!this.#deps.signal.aborted) this.#deps.changed(mayNeedDevices)
+  #changed(concerns = mayNeedDevices): void {
+    if (!this.#deps.signal.aborted) this.#deps.changed(concerns)
   }
 
   #followClasses(): Informer<DeviceClass> {
