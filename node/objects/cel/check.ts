@@ -1,8 +1,8 @@
 // Finds the type of every part of an expression, and which overloads of a function its calls may mean. Messages are worded as the
 // reference words them, since people search for them. Source: the CEL language definition, "Gradual Type Checking".
 import type { Functions, Overload } from './functions.ts'
-import { problemAt } from './syntax.ts'
-import type { Call, Constant, Expression, Fold, Select } from './syntax.ts'
+import { dotted, problemAt } from './syntax.ts'
+import type { Call, Constant, Expression, Fold, Select, StructLiteral } from './syntax.ts'
 import {
   Substitutions, boolType, bytesType, doubleType, durationType, dynType, errorType, intType, isDynamic, isOptionalType, listOf, mapOf, moreGeneral, opaqueType, nullType, optionalOf, isSameType, showType, stringType,
   timestampType, typeOf, uintType, unwrapped,
@@ -13,6 +13,8 @@ import { CelError } from './values.ts'
 export interface Declarations {
   readonly functions: Functions
   readonly variables: ReadonlyMap<string, Type>
+  /** The types of which an expression may make values, as `Name{field: value}`. */
+  readonly structs?: (name: string) => Type | undefined
   /** Lists and maps may hold values of several types as they are written down; Kubernetes refuses that. */
   readonly hasMixedLiterals?: boolean
 }
@@ -32,14 +34,6 @@ export const typeNames: ReadonlyMap<string, Type> = new Map([
   ['null_type', nullType], ['type', typeOf(dynType)], ['google.protobuf.Timestamp', timestampType], ['google.protobuf.Duration', durationType], ['optional_type', optionalOf(dynType)],
   ...['net.IP', 'net.CIDR', 'kubernetes.Quantity', 'kubernetes.URL', 'kubernetes.Semver', 'kubernetes.NamedFormat'].map((name) => [name, opaqueType(name)] as const),
 ])
-
-/** The names of `a.b.c`, if the expression is nothing else. */
-export function dotted(expression: Expression): string | undefined {
-  if (expression.kind === 'identifier') return expression.name
-  if (expression.kind !== 'select' || expression.isTest || expression.isOptional) return undefined
-  const before = dotted(expression.operand)
-  return before === undefined ? undefined : `${before}.${expression.field}`
-}
 
 function typeOfConstant(value: Constant): Type {
   switch (typeof value) {
@@ -102,6 +96,7 @@ class Checker {
         const keys = this.#joined(expression.entries.map(({ key }) => [key, false]))
         return mapOf(keys, this.#joined(expression.entries.map(({ value, isOptional }) => [value, isOptional])))
       }
+      case 'struct': return this.#struct(expression)
       case 'fold': return this.#fold(expression)
       case 'bind': return this.#within([[expression.name, this.check(expression.value)]], () => this.check(expression.body))
     }
@@ -177,6 +172,20 @@ class Checker {
       else joined = this.#isMixed ? dynType : this.#mismatch(expression.at, joined, type)
     }
     return joined ?? this.#known.fresh()
+  }
+
+  #struct({ at, name, fields }: StructLiteral): Type {
+    const type = this.#declarations.structs?.(name)
+    if (type === undefined) return this.#undeclared(at, name)
+    for (const field of fields) {
+      const found = this.check(field.value)
+      const wanted = this.#fieldType(type, field.name, field.at)
+      if (field.isOptional && !isOptionalType(found) && !isDynamic(found)) this.#mismatch(field.value.at, optionalOf(found), found)
+      const given = field.isOptional ? unwrapped(found) : found
+      if (this.#known.accept([wanted], [given])) continue
+      this.#say(field.at, `expected type of field '${field.name}' is '${showType(wanted)}' but provided type is '${showType(given)}'`)
+    }
+    return type
   }
 
   #fold(expression: Fold): Type {

@@ -5,9 +5,9 @@ import { costOf } from './costs.ts'
 import type { Overload } from './functions.ts'
 import { callCostMost } from './limits.ts'
 import { found } from './standard.ts'
-import type { Call, Constant, Expression, Fold, ListLiteral, MapLiteral, Select } from './syntax.ts'
+import type { Call, Constant, Expression, Fold, ListLiteral, MapLiteral, Select, StructLiteral } from './syntax.ts'
 import type { Type } from './types.ts'
-import { CelError, CelMap, MapValue, Optional, TypeValue, Uint, fits, isList, noOverload, nothing } from './values.ts'
+import { CelError, CelMap, MapValue, Optional, StructValue, TypeValue, Uint, fits, isList, noOverload, nothing } from './values.ts'
 import type { Value } from './values.ts'
 
 export type Variables = (name: string) => Value | undefined
@@ -86,6 +86,7 @@ class Compiler {
       case 'call': return this.#call(expression)
       case 'list': return this.#list(expression)
       case 'map': return this.#map(expression)
+      case 'struct': return this.#struct(expression)
       case 'fold': return this.#fold(expression)
       case 'bind': {
         const value = this.step(expression.value)
@@ -176,6 +177,20 @@ class Compiler {
         if (value !== undefined) map.insert(at, value)
       }
       return map
+    }
+  }
+
+  #struct({ name, fields }: StructLiteral): Step {
+    // Of a field that is named twice the last value holds.
+    const steps = new Map(fields.map((field) => [field.name, { step: this.step(field.value), isOptional: field.isOptional }]))
+    return (run) => {
+      run.pay(40)
+      const struct = new StructValue(name)
+      for (const [field, { step, isOptional }] of steps) {
+        const value = isOptional ? present(step(run)) : step(run)
+        if (value !== undefined) struct.insert(field, value)
+      }
+      return struct
     }
   }
 

@@ -96,6 +96,7 @@ class Estimator {
         const [keys, values] = [expression.entries.map(({ key }) => this.of(key)), expression.entries.map(({ value }) => this.of(value))]
         return { cost: add(sum([...keys, ...values].map(({ cost }) => cost)), exactly(30)), size: exactly(keys.length), held: { isList: false, key: sizes(keys), value: sizes(values) } }
       }
+      case 'struct': return { cost: add(sum(expression.fields.map(({ value }) => this.of(value).cost)), exactly(40)) }
       case 'fold': return this.#fold(expression)
       case 'bind': {
         const value = this.of(expression.value)

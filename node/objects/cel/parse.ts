@@ -4,8 +4,8 @@ import { chainMost, depthMost, textMost } from './limits.ts'
 import { expandMacro } from './macros.ts'
 import { scan } from './scan.ts'
 import type { Token } from './scan.ts'
-import { CelProblem, problemAt } from './syntax.ts'
-import type { Constant, Entry, Expression, Item } from './syntax.ts'
+import { CelProblem, dotted, problemAt } from './syntax.ts'
+import type { Constant, Entry, Expression, FieldValue, Item } from './syntax.ts'
 
 /** Operators between two expressions, the weakest first. Those of a line are read from the left. */
 const binary: readonly (readonly string[])[] = [['||'], ['&&'], ['<', '<=', '>=', '>', '==', '!=', 'in'], ['+', '-'], ['*', '/', '%']]
@@ -146,7 +146,12 @@ class Parser {
         const index = this.#expression()
         this.#expect(']')
         operand = { kind: 'call', at, name, target: undefined, args: [operand, index] }
-      } else return operand
+      } else {
+        const name = this.#isNext('{') ? dotted(operand) : undefined
+        if (name === undefined) return operand
+        this.#next++
+        operand = { kind: 'struct', at, name, fields: this.#fields() }
+      }
     }
   }
 
@@ -203,6 +208,19 @@ class Parser {
       if (!this.#isNext(']')) this.#expect(',')
     }
     return items
+  }
+
+  #fields(): readonly FieldValue[] {
+    const fields: FieldValue[] = []
+    while (!this.#skip('}')) {
+      const isOptional = this.#skip('?')
+      const name = this.#take()
+      if (name.kind !== 'name' && name.kind !== 'quotedName') return this.#unexpected(name, 'IDENTIFIER')
+      const at = this.#expect(':')
+      fields.push({ at, isOptional, name: name.text, value: this.#expression() })
+      if (!this.#isNext('}')) this.#expect(',')
+    }
+    return fields
   }
 
   #entries(): readonly Entry[] {

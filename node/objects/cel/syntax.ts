@@ -25,6 +25,9 @@ export interface Item { readonly value: Expression; readonly isOptional: boolean
 export interface ListLiteral extends Place { readonly kind: 'list'; readonly items: readonly Item[] }
 export interface Entry extends Item { readonly key: Expression }
 export interface MapLiteral extends Place { readonly kind: 'map'; readonly entries: readonly Entry[] }
+export interface FieldValue extends Item, Place { readonly name: string }
+/** `Type{field: value}`. */
+export interface StructLiteral extends Place { readonly kind: 'struct'; readonly name: string; readonly fields: readonly FieldValue[] }
 /** Walks through a range and computes `accumulator` anew at each step, as long as the condition holds. */
 export interface Fold extends Place {
   readonly kind: 'fold'
@@ -40,7 +43,7 @@ export interface Fold extends Place {
 /** Gives a value a name; computed when it is first used. */
 export interface Bind extends Place { readonly kind: 'bind'; readonly name: string; readonly value: Expression; readonly body: Expression }
 
-export type Expression = Literal | Identifier | Select | Call | ListLiteral | MapLiteral | Fold | Bind
+export type Expression = Literal | Identifier | Select | Call | ListLiteral | MapLiteral | StructLiteral | Fold | Bind
 
 /** The parts of an expression, in the order in which they are written. */
 export function partsOf(expression: Expression): readonly Expression[] {
@@ -50,9 +53,18 @@ export function partsOf(expression: Expression): readonly Expression[] {
     case 'call': return expression.target === undefined ? expression.args : [expression.target, ...expression.args]
     case 'list': return expression.items.map(({ value }) => value)
     case 'map': return expression.entries.flatMap(({ key, value }) => [key, value])
+    case 'struct': return expression.fields.map(({ value }) => value)
     case 'fold': return [expression.range, expression.initial, expression.condition, expression.step, expression.result]
     case 'bind': return [expression.value, expression.body]
   }
+}
+
+/** The names of `a.b.c`, if the expression is nothing else. */
+export function dotted(expression: Expression): string | undefined {
+  if (expression.kind === 'identifier') return expression.name
+  if (expression.kind !== 'select' || expression.isTest || expression.isOptional) return undefined
+  const before = dotted(expression.operand)
+  return before === undefined ? undefined : `${before}.${expression.field}`
 }
 
 /** Names that a text cannot contain. */

@@ -115,6 +115,16 @@ export class MapValue extends CelMap {
   }
 }
 
+/** A value that an expression has made as `Name{field: value}`. */
+export class StructValue extends MapValue {
+  readonly name: string
+
+  constructor(name: string) {
+    super()
+    this.name = name
+  }
+}
+
 /** What an array that is compared or joined otherwise than item by item says of itself (lists that are sets or maps by their schema). */
 export interface Keyed {
   readonly equals: (other: List) => boolean

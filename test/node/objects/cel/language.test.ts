@@ -2,13 +2,13 @@
 // within packages, and three extensions. It needs a checked and an unchecked way, as the data has it.
 import { deepEqual } from 'node:assert/strict'
 import { tests as conformance } from '@bufbuild/cel-spec/testdata/conformance.js'
-import { check, dotted, typeNames } from '../../../../node/objects/cel/check.ts'
+import { check, typeNames } from '../../../../node/objects/cel/check.ts'
 import type { Checked, Declarations } from '../../../../node/objects/cel/check.ts'
 import { compile } from '../../../../node/objects/cel/compile.ts'
 import type { Overload } from '../../../../node/objects/cel/functions.ts'
 import { kubernetesFunctions } from '../../../../node/objects/cel/library/kubernetes.ts'
 import { parse } from '../../../../node/objects/cel/parse.ts'
-import { CelProblem } from '../../../../node/objects/cel/syntax.ts'
+import { CelProblem, dotted } from '../../../../node/objects/cel/syntax.ts'
 import { durationOf, timestampOf } from '../../../../node/objects/cel/times.ts'
 import {
   boolType, bytesType, doubleType, durationType, dynType, intType, listOf, mapOf, nullType, opaqueType, parameter, showType, stringType, timestampType, typeOf, uintType,
