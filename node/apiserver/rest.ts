@@ -10,7 +10,6 @@ import { metadataOf } from '../objects/encoding.ts'
 import type { ObjectMeta } from '../objects/generated/meta-v1.ts'
 import type { JsonObject } from '../objects/json.ts'
 import type { ResourceDefinition, StrategyContext } from '../resources/types.ts'
-import { holds } from './admission/conditions.ts'
 import type { AdmissionOptions, AdmissionWorld } from './admission/types.ts'
 import { inVersion } from './conversion-webhook.ts'
 import type { ConversionWorld } from './conversion-webhook.ts'
@@ -86,13 +85,12 @@ export function admissionWorld(rest: Rest): AdmissionWorld {
     all: (group, resource, namespace) => allObjects(rest, group, resource, namespace),
     ofKind: (apiVersion, kind) => {
       const found = rest.kinds.all.find((one) => one.kind === kind && apiVersionOf(one) === apiVersion)
-      return found === undefined ? [] : objectsAs(rest, found, '')
+      return found === undefined ? undefined : { namespaced: found.namespaced, objects: (namespace) => objectsAs(rest, found, namespace) }
     },
     otherVersions: (definition) => rest.kinds.all.filter((kind) => kind !== definition && rest.storage.prefix(kind, '') === rest.storage.prefix(definition, '')),
     inVersion: (object, from, to) => inVersion(conversionWorld(rest), object, from, to),
     suffix: (length) => rest.ids.suffix(length),
     uid: () => rest.ids.uid(),
-    holds,
     fresh: () => rest.storage.freshForWrite(),
   }
 }

@@ -47,7 +47,9 @@ import { serviceAccounts } from './access/service-account.ts'
 import { services } from './networking/service.ts'
 import { statefulSets } from './workloads/stateful-set.ts'
 import { storageClasses } from './storage/storage-class.ts'
-import { validatingAdmissionPolicies, validatingAdmissionPolicyBindings } from './admission/validating-admission-policy.ts'
+import {
+  mutatingAdmissionPolicies, mutatingAdmissionPolicyBindings, validatingAdmissionPolicies, validatingAdmissionPolicyBindings,
+} from './admission/admission-policies.ts'
 import { volumeAttachments } from './storage/volume-attachment.ts'
 import { mutatingWebhooks, validatingWebhooks } from './admission/webhook-configuration.ts'
 import type { ResourceDefinition } from './types.ts'
@@ -55,7 +57,7 @@ import type { ResourceDefinition } from './types.ts'
 /** All kinds, in the order in which discovery shows them. */
 export const resources: readonly ResourceDefinition[] = [
   configMaps, endpoints, events, limitRanges, namespaces, nodes, persistentVolumeClaims, persistentVolumes, pods, podTemplates, replicationControllers, resourceQuotas, secrets, serviceAccounts, services,
-  mutatingWebhooks, validatingAdmissionPolicies, validatingAdmissionPolicyBindings, validatingWebhooks,
+  mutatingAdmissionPolicies, mutatingAdmissionPolicyBindings, mutatingWebhooks, validatingAdmissionPolicies, validatingAdmissionPolicyBindings, validatingWebhooks,
   customResourceDefinitions,
   controllerRevisions, daemonSets, deployments, replicaSets, statefulSets,
   cronJobs, jobs,

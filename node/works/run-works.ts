@@ -21,6 +21,7 @@ import { acmeLoader } from './acme-loader.ts'
 import { aggregationController } from './aggregation-controller.ts'
 import { apiServiceController } from './api-service-controller.ts'
 import { certificateSigner } from './certificate-signer.ts'
+import { policyStatusController } from './policy-status.ts'
 import { scheduledBackup } from './scheduled-backup.ts'
 import { secretsAnew } from './secrets-anew.ts'
 
@@ -55,6 +56,7 @@ export async function runWorks({ clock, logger, metrics, random, peer, ranges, r
       more: [
         apiServiceController(apiPort, () => agreedLevel(store)), aggregationController, certificateSigner((csr, seconds) => peer.signing.user(csr, seconds)),
         secretsAnew(store, peer), scheduledBackup({ store, peer, clock, logger: logger.child('daemon') }), acmeLoader(metrics),
+        policyStatusController,
       ],
     }),
   )

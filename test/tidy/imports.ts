@@ -51,7 +51,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   // Runs in the command, never in a daemon.
   'node/deploy': ['node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
   // Beside the pure controllers it runs those that need keys, the state itself or a place for backups.
-  'node/works': ['node/acme', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
+  'node/works': ['node/acme', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
   'node/cli': ['node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
   // Only what apiserver/dashboard/files.ts serves to browsers.
   'node/dashboard': ['node/objects'],

@@ -1,5 +1,6 @@
-// Expressions about requests: conditions of webhooks, and validating policies. The language is loaded with the first of them.
+// Expressions about requests: conditions of webhooks, and policies. The language is loaded with the first of them.
 // Source: Kubernetes documentation, "Common Expression Language in Kubernetes"; "Matching requests: matchConditions".
+import { messageOf } from '../../base/errors.ts'
 import { authorize } from '../../identity/rbac.ts'
 import type { AccessAttributes, RbacSource } from '../../identity/rbac.ts'
 import { serviceAccountUser } from '../../identity/users.ts'
@@ -28,29 +29,30 @@ export async function evaluator(request: AdmissionRequest, rbac: RbacSource): Pr
   return aboutRequest(reviewRequest(request, ''), mayDo)
 }
 
-/** Why an expression about requests cannot be used where a value of that type is wanted; undefined if it can. */
-export async function problemOf(expression: string, wanted: 'bool' | 'string' | 'any'): Promise<string | undefined> {
-  const { readExpression } = await load()
-  const found = readExpression(expression)
-  if ('problem' in found) return `compilation failed: ${found.problem}`
-  const { kind } = found.type
-  return wanted === 'any' || kind === 'dyn' || kind === wanted ? undefined : `must evaluate to ${wanted} but got ${kind}`
-}
+/** What is said of an expression that cannot be evaluated. */
+export const failureOf = (expression: string, error: unknown): string => `expression '${expression}' resulted in error: ${messageOf(error)}`
 
 /** Whether all conditions hold; rejects if one cannot be told, unless another one does not hold. */
-export async function holds(conditions: readonly JsonObject[], request: AdmissionRequest, rbac: RbacSource): Promise<boolean> {
+export async function holds(
+  conditions: readonly JsonObject[], request: AdmissionRequest, rbac: RbacSource, params: JsonObject | null = null,
+): Promise<boolean> {
   if (conditions.length === 0) return true
   const evaluate = await evaluator(request, rbac)
-  const failures: unknown[] = []
+  const failures: string[] = []
   const budget = { left: conditionsCostMost }
-  for (const condition of conditions) {
+  for (const expression of conditions.map((condition) => stringIn(condition, 'expression'))) {
     try {
-      if (evaluate(stringIn(condition, 'expression'), { budget }) !== true) return false
+      if (evaluate(expression, { params, budget }) !== true) return false
     } catch (error) {
       if (budget.left < 0) throw error
-      failures.push(error)
+      failures.push(failureOf(expression, error))
     }
   }
-  if (failures.length > 0) throw failures[0]
+  if (failures.length > 0) throw new ConditionFailure(failures.length === 1 ? failures[0] : `[${failures.join(', ')}]`)
   return true
+}
+
+/** Conditions could not be evaluated. */
+class ConditionFailure extends Error {
+  override readonly name = 'ConditionFailure'
 }

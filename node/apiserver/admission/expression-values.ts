@@ -6,13 +6,13 @@ import { compileExpression } from '../../objects/cel/expression.ts'
 import type { Compiled } from '../../objects/cel/expression.ts'
 import { authorizerOf, authorizerType, resourceCheckOf, resourceCheckType } from '../../objects/cel/library/authorizer.ts'
 import type { Authorize } from '../../objects/cel/library/authorizer.ts'
-import { kubernetesFunctions } from '../../objects/cel/library/kubernetes.ts'
 import { callCostMost } from '../../objects/cel/limits.ts'
 import { dynType } from '../../objects/cel/types.ts'
 import { CelError, CelMap } from '../../objects/cel/values.ts'
 import type { Key, Value } from '../../objects/cel/values.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { patternsMost } from '../../resources/custom/limits.ts'
+import { patchDeclarations } from '../../resources/admission/expression-types.ts'
 import { celValue } from '../../resources/custom/rule-values.ts'
 
 /** What a group of expressions may still cost together. Below zero they were ended. */
@@ -31,8 +31,9 @@ export interface Surroundings {
 /** Evaluates an expression about a request. Throws if it is none, or fails. */
 export type Evaluate = (expression: string, surroundings: Surroundings) => Value
 
+/** Wider than what is checked when an expression is written: all that an earlier release has stored must still run. */
 const declarations = {
-  functions: kubernetesFunctions,
+  ...patchDeclarations,
   variables: new Map([
     ...['object', 'oldObject', 'request', 'params', 'namespaceObject', 'variables'].map((name) => [name, dynType] as const),
     ['authorizer', authorizerType], ['authorizer.requestResource', resourceCheckType],
@@ -42,7 +43,7 @@ const declarations = {
 const known = new Map<string, Compiled | { readonly problem: string }>()
 
 /** An expression about requests, read once; or why it is none. */
-export function readExpression(text: string): Compiled | { readonly problem: string } {
+function readExpression(text: string): Compiled | { readonly problem: string } {
   const before = known.get(text)
   if (before !== undefined) return before
   const found = compileExpression(text, declarations)

@@ -7,6 +7,9 @@ import { matchesLabels, selectorOf } from '../../objects/selector.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { AdmissionRequest, AdmissionWorld } from './types.ts'
 
+/** The group of webhooks and policies. They are not asked about it: nobody locks himself out of what would let him in again. */
+export const admissionGroup = 'admissionregistration.k8s.io'
+
 export const operationOf = (request: AdmissionRequest): string => request.operation.toUpperCase()
 
 /** Whether one of the rules names the request. */
@@ -14,9 +17,11 @@ export function isNamed(rules: readonly JsonObject[], request: AdmissionRequest)
   const { definition, subresource } = request
   const includes = (rule: JsonObject, field: string, value: string): boolean => stringsIn(rule, field).some((one) => one === '*' || one === value)
   const resource = subresource === '' ? definition.resource : `${definition.resource}/${subresource}`
-  const isResource = (pattern: string): boolean => pattern === resource || pattern === '*/*' || (subresource === '' ? pattern === '*' : pattern === `${definition.resource}/*` || pattern === `*/${subresource}`)
+  const isResource = (pattern: string): boolean => pattern === resource || pattern === '*/*' || pattern === `${definition.resource}/*` || pattern === (subresource === '' ? '*' : `*/${subresource}`)
   return rules.some((rule) => {
     const scope = stringIn(rule, 'scope') || '*'
+    const names = stringsIn(rule, 'resourceNames')
+    if (names.length > 0 && !names.includes(request.name)) return false
     return includes(rule, 'operations', operationOf(request)) && includes(rule, 'apiGroups', definition.group) && includes(rule, 'apiVersions', definition.version)
       && stringsIn(rule, 'resources').some(isResource) && (scope === '*' || (scope === 'Namespaced') === definition.namespaced)
   })

@@ -4,30 +4,45 @@ import { defaultIngressClass } from './default-ingress-class.ts'
 import { defaultTolerations } from './default-tolerations.ts'
 import { deviceClaims } from './device-claims.ts'
 import { certificateRequests } from './certificate-requests.ts'
-import { readableExpressions } from './expressions.ts'
 import { ingressWarnings } from './ingress-warnings.ts'
 import { limitRanger } from './limit-ranger.ts'
+import { admissionGroup } from './matching.ts'
 import { mountableSecrets } from './mountable-secrets.ts'
 import { namespaceProtection } from './namespace-protection.ts'
 import { nodeRestriction } from './node-restriction.ts'
-import { askPolicies } from './policies.ts'
 import { podSecurity } from './pod-security.ts'
 import { oneDefaultPriority, priority } from './priority.ts'
 import { rbacEscalation } from './rbac-escalation.ts'
+import { Rounds } from './rounds.ts'
 import { runtimeClass } from './runtime-class.ts'
 import { serviceAccount } from './service-account.ts'
 import { inSpokenRelease } from './spoken-release.ts'
 import { claimResize, defaultStorageClass } from './storage-class.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
-import { askMutating, askValidating } from './webhooks/webhooks.ts'
 
+/** They see an object a second time if a webhook or a policy has changed it. */
 const plugins: readonly AdmissionPlugin[] = [
   namespaceProtection, limitRanger, nodeRestriction, serviceAccount, defaultTolerations, priority, oneDefaultPriority, runtimeClass, defaultIngressClass, defaultStorageClass,
-  claimResize, rbacEscalation, certificateRequests, readableExpressions,
+  claimResize, rbacEscalation, certificateRequests,
 ]
 
-/** Those that only judge, and see what everybody has made of the object. */
+/** Those that only judge, and see the object as it would be stored. */
 const judges: readonly AdmissionPlugin[] = [mountableSecrets, podSecurity, ingressWarnings, deviceClaims]
+
+/** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */
+function isConfigured(resource: string, request: AdmissionRequest, world: AdmissionWorld): boolean {
+  if (request.definition.group === admissionGroup) return false
+  const [first] = world.all(admissionGroup, resource)
+  return first !== undefined
+}
+
+const webhooks = (): Promise<typeof import('./webhooks/webhooks.ts')> => import('./webhooks/webhooks.ts')
+
+/** Validating policies first, then webhooks, which take longer. */
+async function askOthers(request: AdmissionRequest, world: AdmissionWorld): Promise<void> {
+  if (isConfigured('validatingadmissionpolicybindings', request, world)) await (await import('./policies/validating.ts')).askPolicies(request, world)
+  if (isConfigured('validatingwebhookconfigurations', request, world)) await (await webhooks()).askValidating(request, world)
+}
 
 /**
  * Asks what guards nodes, webhooks and policies about what is sent to a subresource and stored nowhere: a stream that opens, an eviction, a
@@ -35,24 +50,39 @@ const judges: readonly AdmissionPlugin[] = [mountableSecrets, podSecurity, ingre
  */
 export async function admitSent(request: AdmissionRequest, world: AdmissionWorld): Promise<void> {
   if (nodeRestriction.handles(request)) await nodeRestriction.admit(request, world)
-  await askMutating(request, world)
-  await askValidating(request, world)
-  await askPolicies(request, world)
+  if (isConfigured('mutatingwebhookconfigurations', request, world)) await (await webhooks()).askMutating(request, world)
+  await askOthers(request, world)
 }
 
-/** Runs all plug-ins that handle the request, then the webhooks and policies; answers the object to write. Throws a Status when one refuses. */
-export async function admit(request: AdmissionRequest, world: AdmissionWorld): Promise<JsonObject> {
+/** Runs the plug-ins that may change the object, then mutating policies and webhooks. Throws a Status when one refuses. */
+export async function mutate(request: AdmissionRequest, world: AdmissionWorld): Promise<JsonObject> {
+  const rounds = new Rounds()
   let current = request
   const changed = (object: JsonObject): void => void (current = object === current.object ? current : { ...request, object })
-  for (const plugin of plugins) {
-    if (!plugin.handles(current)) continue
-    const admitted = plugin.admit(current, world)
-    changed(admitted instanceof Promise ? await admitted : admitted)
+  for (;;) {
+    for (const plugin of plugins) {
+      if (!plugin.handles(current)) continue
+      const admitted = plugin.admit(current, world)
+      changed(admitted instanceof Promise ? await admitted : admitted)
+    }
+    const before = current.object
+    if (request.operation !== 'delete' && isConfigured('mutatingadmissionpolicybindings', request, world)) {
+      changed(await (await import('./policies/mutating.ts')).applyPolicies(current, world, rounds))
+    }
+    if (isConfigured('mutatingwebhookconfigurations', request, world)) changed(await (await webhooks()).askMutating(current, world, rounds))
+    if (!rounds.next(before, current.object)) return inSpokenRelease(current, world)
   }
-  changed(await askMutating(current, world))
-  changed(await inSpokenRelease(current, world))
-  for (const judge of judges) if (judge.handles(current)) await judge.admit(current, world)
-  await askValidating(current, world)
-  await askPolicies(current, world)
-  return current.object
+}
+
+/** Asks those that only judge about an object that is prepared and valid. Throws a Status when one refuses. */
+export async function judge(request: AdmissionRequest, world: AdmissionWorld): Promise<void> {
+  for (const one of judges) if (one.handles(request)) await one.admit(request, world)
+  await askOthers(request, world)
+}
+
+/** Both at once, where nothing lies between them; answers the object to write. */
+export async function admit(request: AdmissionRequest, world: AdmissionWorld): Promise<JsonObject> {
+  const object = await mutate(request, world)
+  await judge({ ...request, object }, world)
+  return object
 }

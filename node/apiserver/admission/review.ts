@@ -16,8 +16,8 @@ export function reviewRequest(request: AdmissionRequest, uid: string): JsonObjec
     uid, kind: type, resource: place, ...(subresource === '' ? {} : { subResource: subresource }),
     requestKind: asked === definition ? type : typeOf(asked), requestResource: { group: asked.group, version: asked.version, resource: asked.resource }, ...(subresource === '' ? {} : { requestSubResource: subresource }),
     ...(name === '' ? {} : { name }), ...(namespace === '' ? {} : { namespace }), operation: operationOf(request),
-    userInfo: { username: user.name, groups: user.groups },
+    userInfo: { username: user.name, uid: user.uid, groups: user.groups, extra: user.extra },
     object: operation === 'delete' ? null : object, oldObject: operation === 'create' ? null : old ?? null, dryRun,
-    options: operation === 'connect' ? null : { kind: optionsKinds[operation], apiVersion: 'meta.k8s.io/v1' },
+    options: operation === 'connect' ? null : { kind: optionsKinds[operation], apiVersion: 'meta.k8s.io/v1', ...(dryRun ? { dryRun: ['All'] } : {}) },
   }
 }

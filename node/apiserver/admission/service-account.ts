@@ -1,5 +1,6 @@
 // Gives a Pod its service account and, unless account or Pod decline, the volume with a token, the cluster's CA and the
 // namespace, mounted in every container. Source: Kubernetes documentation, "Configure Service Accounts for Pods".
+import { objectsIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import { isMirrorPod } from '../../objects/pods/references.ts'
@@ -8,6 +9,7 @@ import { findFresh } from './find-fresh.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
 
 const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount'
+const volumePrefix = 'kube-api-access-'
 
 export const serviceAccount: AdmissionPlugin = {
   name: 'ServiceAccount',
@@ -22,7 +24,7 @@ export const serviceAccount: AdmissionPlugin = {
     const named = { ...spec, serviceAccountName: name, serviceAccount: name }
     const withSecrets = inheritPullSecrets(named, account)
     if (!wantsToken(spec, account)) return { ...object, spec: withSecrets }
-    return { ...object, spec: mountToken(withSecrets, `kube-api-access-${world.suffix(5)}`) }
+    return { ...object, spec: mountToken(withSecrets, knownVolume(spec) ?? `${volumePrefix}${world.suffix(5)}`) }
   },
 }
 
@@ -44,6 +46,10 @@ function wantsToken(spec: JsonObject, account: JsonObject): boolean {
   return account['automountServiceAccountToken'] !== false
 }
 
+/** The volume with the token, if the Pod has it already: a container may have been added since. */
+const knownVolume = (spec: JsonObject): string | undefined =>
+  objectsIn(spec, 'volumes').map((volume) => stringIn(volume, 'name')).find((name) => name.startsWith(volumePrefix))
+
 function mountToken(spec: JsonObject, volume: string): JsonObject {
   let mounted = 0
   const mount = (container: Json): Json => {
@@ -63,7 +69,7 @@ function mountToken(spec: JsonObject, volume: string): JsonObject {
   const volumes: readonly Json[] = Array.isArray(spec['volumes']) ? spec['volumes'] : []
   return {
     ...spec,
-    volumes: [...volumes, tokenVolume(volume)],
+    volumes: knownVolume(spec) === undefined ? [...volumes, tokenVolume(volume)] : volumes,
     ...(initContainers === undefined ? {} : { initContainers }),
     ...(containers === undefined ? {} : { containers }),
   }

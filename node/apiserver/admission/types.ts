@@ -45,15 +45,13 @@ export interface AdmissionWorld {
   find(group: string, resource: string, namespace: string, name: string): JsonObject | undefined
   /** All objects of a kind, or those in one namespace, as this peer has them. */
   all(group: string, resource: string, namespace?: string): Iterable<JsonObject>
-  /** The same by the name of the kind, of a version that is served. */
-  ofKind(apiVersion: string, kind: string): Iterable<JsonObject>
+  /** The objects of a kind in a version that is served, in one namespace if it has namespaces; undefined if there is no such kind. */
+  ofKind(apiVersion: string, kind: string): { readonly namespaced: boolean; objects(namespace: string): Iterable<JsonObject> } | undefined
   /** The other versions in which the same objects are served. */
   otherVersions(definition: ResourceDefinition): readonly ResourceDefinition[]
   inVersion(object: JsonObject, from: ResourceDefinition, to: ResourceDefinition): Promise<JsonObject>
   suffix(length: number): string
   uid(): string
-  /** Whether conditions in the expression language hold for a request. */
-  holds(conditions: readonly JsonObject[], request: AdmissionRequest, rbac: RbacSource): Promise<boolean>
   /** Resolves once this peer's copy is as new as the cluster's; throws 503 when there is no majority to ask. */
   fresh(): Promise<void>
 }
