@@ -7,14 +7,15 @@ import type { Clock } from '../base/clock.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
-import { podRequests } from '../objects/pods/requests.ts'
+import { specRequests } from '../objects/pods/requests.ts'
 import { weightsRetryMs } from './limits.ts'
 import { cpuShares, leastShares, qosClass } from './spec/resources.ts'
-import { identityOf } from './view.ts'
+import { identityOf, specOf } from './view.ts'
 
 export interface CpuWeightsDeps {
   readonly clock: Clock
   readonly logger: Logger
+  /** With the resources that are allocated to them. */
   readonly pods: () => readonly Pod[]
   /** Whether the runtime has something of the Pod, and so has made its group. */
   readonly isMade: (podUid: string) => boolean
@@ -29,7 +30,7 @@ export function planWeights(pods: readonly Pod[], isMade: (podUid: string) => bo
   for (const pod of pods) {
     if (isPodTerminal(pod)) continue
     const quality = qosClass(pod).toLowerCase()
-    const requested = podRequests(pod).get('cpu') ?? 0
+    const requested = specRequests(specOf(pod)).get('cpu') ?? 0
     const { uid } = identityOf(pod)
     if (isMade(uid)) shares.set(`${quality}/pod${uid}`, cpuShares(requested))
     if (quality !== 'besteffort') millis.set(quality, (millis.get(quality) ?? 0) + requested)
@@ -51,7 +52,7 @@ export class CpuWeights {
     }, weightsRetryMs)
   }
 
-  /** A Pod came or went, or its group has been made. */
+  /** A Pod came, went or was resized, or its group has been made. */
   changed(): void {
     this.#run.changed()
   }

@@ -124,6 +124,20 @@ export const containerConfigFailed = defineError<{ readonly reason: string }>({
   remedy: 'Create what the Pod refers to; the kubelet tries again by itself.',
 })
 
+/** A Pod needs something that this machine's kernel or container runtime cannot do. The reason ends with what to install. */
+export const nodeUnable = defineError<{ readonly reason: string }>({
+  code: 'SHOAL_NODE_UNABLE',
+  message: ({ reason }) => reason,
+  remedy: 'Do what the reason says, and the Pod starts by itself; or leave the field out of the Pod.',
+})
+
+/** Limits of a Pod or of its containers cannot be set at present. */
+export const limitsFailed = defineError<{ readonly reason: string }>({
+  code: 'SHOAL_LIMITS_FAILED',
+  message: ({ reason }) => reason,
+  remedy: 'A limit of memory cannot go below what is in use: raise it, or set the resizePolicy RestartContainer. The kubelet tries again by itself.',
+})
+
 /** A request to the kubelet's server that cannot be served. */
 export const kubeletRefused = defineError<{ readonly httpStatus: number; readonly reason: string }>({
   code: 'SHOAL_KUBELET_REFUSED',

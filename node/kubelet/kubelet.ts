@@ -48,6 +48,7 @@ import { PodWorker } from './pod/worker.ts'
 import { cgroupSeconds, podsRunning } from './metrics.ts'
 import { probeMetricsText } from './probes/metrics-text.ts'
 import { Relist } from './relist.ts'
+import { Allocations } from './resize/allocations.ts'
 import { readResolver } from './resolver.ts'
 import { ReviewedAccess } from './server/reviewed-access.ts'
 import { KubeletServer } from './server/server.ts'
@@ -56,11 +57,12 @@ import { StartPace } from './start-pace.ts'
 import type { Kubelet, KubeletDeps, KubeletOptions, ServerCertificates } from './types.ts'
 import { StatsCollector } from './stats/collector.ts'
 import { containerMetricsText } from './stats/container-metrics.ts'
-import { readContainers } from './stats/container-reader.ts'
+import { type ContainerReaderDeps, readContainers, readMachinePressures } from './stats/container-reader.ts'
 import { recordFigures } from './stats/figures.ts'
 import { liftFence } from './unique/fence.ts'
 import { UniqueGuard } from './unique/guard.ts'
 import { WardenFiles } from './unique/warden-files.ts'
+import { UserRanges } from './user-ranges.ts'
 import { CsiStorage } from './volumes/csi/storage.ts'
 import { TokenKeeper } from './volumes/tokens.ts'
 import { Reclaimer } from './volumes/reclaimer.ts'
@@ -107,6 +109,8 @@ class NodeKubelet implements Kubelet {
   readonly #leftovers: Leftovers
   readonly #guard: UniqueGuard
   readonly #admitter: Admitter
+  readonly #allocations: Allocations
+  readonly #userRanges: UserRanges
   #starter: Starter | undefined
   #plugins: PluginWatcher | undefined
   readonly #devices: Devices
@@ -140,8 +144,15 @@ class NodeKubelet implements Kubelet {
     const node = (): Node | undefined => this.#node.cache.get(options.nodeName)
     this.#csi = new CsiStorage({ ...deps, client: this.#client, recorder: this.#recorder, tokens: this.#tokens, node, wake: (uid) => this.#workers.get(uid)?.retryNow() }, options)
     this.#rooms = new VolumeRooms(deps.clock)
+    const podsDirectory = join(options.dataDirectory, 'pods')
+    this.#userRanges = new UserRanges(podsDirectory)
+    this.#allocations = new Allocations({
+      recorder: this.#recorder, pods: () => [...this.#workers.values()].map(({ pod }) => pod), allocatable: () => this.#agent.allocatable(),
+      onChange: (uid) => this.#allocationChanged(uid),
+    }, podsDirectory)
+    const allocatedPod = (pod: Pod): Pod => this.#allocations.allocatedPod(pod)
     this.#volumes = new Volumes({ ...deps, tokens: this.#tokens, csi: this.#csi, node }, {
-      ...options, podsDirectory: join(options.dataDirectory, 'pods'),
+      ...options, podsDirectory,
       peerData: options.peerData === undefined ? undefined : { ...options.peerData, coverDirectory: join(options.dataDirectory, 'empty') },
     })
     this.#devices = new Devices({
@@ -169,13 +180,14 @@ class NodeKubelet implements Kubelet {
     this.#admitter = new Admitter({
       ...deps, client: this.#client, recorder: this.#recorder, node: () => this.#node.cache.get(options.nodeName), pods: () => this.#pods.cache.list(),
       devices: this.#devices, unregistered: () => newNode(options, required(this.#machine, 'the machine'), {}),
+      allocatedPod, lack: (pod) => required(this.#starter, 'the starter').lack(pod),
     }, options)
     this.#leftovers = new Leftovers({
       ...deps, volumes: this.#volumes, devices: this.#devices, guard: this.#guard,
       hasWorker: (uid) => this.#workers.has(uid), removeCgroups: (uid) => this.#removeCgroups(uid),
     }, options)
     this.#cgroups = new PodCgroups(deps.runtime, options.rootless ? undefined : options.cgroupParent)
-    this.#weights = new CpuWeights({ ...deps, pods: () => this.#pods.cache.list(), isMade: (uid) => this.#relist.has(uid), set: (group, shares) => this.#timed('update', this.#cgroups.weigh(group, shares)) })
+    this.#weights = new CpuWeights({ ...deps, pods: () => this.#pods.cache.list().map(allocatedPod), isMade: (uid) => this.#relist.has(uid), set: (group, shares) => this.#timed('update', this.#cgroups.weigh(group, shares)) })
     this.#logLinks = new LogLinks({ ...deps, containers: () => this.#relist.containers }, options)
     // Nobody else starts containers here.
     const listContainers = (): Promise<readonly RuntimeContainer[]> => (this.#relist.isEmpty && this.#workers.size === 0 ? Promise.resolve([]) : deps.runtime.listContainers())
@@ -184,7 +196,8 @@ class NodeKubelet implements Kubelet {
     this.#server = new KubeletServer({
       ...deps, access: new ReviewedAccess({ ...deps, client: this.#client }, options.nodeName),
       pods: () => this.#pods.cache.list(), logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), loadImage: (archive) => this.loadImage(archive), archiveOf: (image) => this.#images.archiveOf(image), images: this.#images, volumes: this.#volumes.contents,
-      volumeStats: () => this.#rooms.ofAll(this.#volumes.ready()), stats: () => this.#stats.latest(), pastUse: () => this.#stats.past(), containerMetrics: () => this.#containerMetrics(), probeMetrics: () => probeMetricsText([...this.#workers.values()]),
+      volumeStats: () => this.#rooms.ofAll(this.#volumes.ready()), stats: () => this.#stats.latest(), pastUse: () => this.#stats.past(),
+      pressures: () => readMachinePressures(this.#readerDeps()), containerMetrics: async () => containerMetricsText(await readContainers(this.#readerDeps())), probeMetrics: () => probeMetricsText([...this.#workers.values()]),
       healthMetrics: () => expositionText([{ name: 'kubernetes_healthcheck', type: 'gauge', help: 'Whether a check of health passes (1) or fails (0).', samples: [{ labels: { name: 'pleg', type: 'healthz' }, value: this.#relist.healthy ? 1 : 0 }] }]),
     }, options)
     this.#agent = new NodeAgent({ ...deps, client: this.#client, images: this.#images, devices: () => this.#devices.amounts(), runtimeHealthy: () => this.#relist.healthy }, options)
@@ -200,7 +213,7 @@ class NodeKubelet implements Kubelet {
     await mkdir(this.#options.volatileDirectory, { recursive: true, mode: 0o700 })
     await mkdir(this.#options.podLogDirectory, { recursive: true })
     await this.#tidy('the folders that charts know', () => leadToFolders(this.#options.knownDirectory, this.#options.dataDirectory))
-    await this.#images.clear()
+    await Promise.all([this.#images.clear(), this.#allocations.load()])
     this.#machine = await readMachine()
     this.#starter = this.#makeStarter(this.#machine)
     this.#guard.start()
@@ -276,6 +289,8 @@ class NodeKubelet implements Kubelet {
       ...this.#deps,
       images: this.#images,
       volumes: this.#volumes,
+      podCgroups: this.#cgroups,
+      userRanges: this.#userRanges,
       devices: this.#devices,
       recorder: this.#recorder,
       heldNow: (uid) => this.#guard.heldNow(uid),
@@ -285,6 +300,7 @@ class NodeKubelet implements Kubelet {
         hostAddresses: options.addresses,
         allocatable: this.#agent.allocatable(),
         memoryBytes: machine.memoryBytes,
+        kernel: machine.kernel,
         clusterDomain: options.clusterDomain,
         clusterDns: options.clusterDns,
         resolver: (inHostNetwork) => readResolver({ inHostNetwork, otherwise: options.clusterDns }),
@@ -331,7 +347,13 @@ class NodeKubelet implements Kubelet {
     if (change.kind === 'updated' && change.previous.metadata.uid !== uid) this.#workers.get(identityOf(change.previous).uid)?.removed(undefined)
     if (worker !== undefined) worker.update(object)
     else this.#startWorker(object)
+    if (isPodTerminal(object)) this.#allocations.retryPending()
     this.#relist.hurry()
+  }
+
+  #allocationChanged(podUid: string): void {
+    this.#workers.get(podUid)?.wake()
+    this.#weights.changed()
   }
 
   #startWorker(pod: Pod): void {
@@ -345,6 +367,10 @@ class NodeKubelet implements Kubelet {
       devices: this.#devices,
       guard: this.#guard,
       admitter: this.#admitter,
+      allocations: this.#allocations,
+      podCgroups: this.#cgroups,
+      cgroups: this.#options.rootless ? undefined : this.#machine?.cgroups,
+      userRanges: this.#userRanges,
       longestBackOffMs: this.#options.maxRestartDelaySeconds * 1000,
       hostAddresses: () => this.#options.addresses,
       startSlot: (run, addresses) => (addresses.length === 0 ? this.#starts.sandbox(run) : this.#wishes.run(() => this.#starts.sandbox(() => {
@@ -355,6 +381,7 @@ class NodeKubelet implements Kubelet {
         this.#workers.delete(gone)
         this.#guard.forget(gone)
         this.#admitter.forget(gone)
+        this.#allocations.forget(gone)
         this.#count()
         this.#removeCgroups(gone)
       },
@@ -380,11 +407,11 @@ class NodeKubelet implements Kubelet {
     return result
   }
 
-  async #containerMetrics(): Promise<string> {
-    return containerMetricsText(await readContainers({
+  #readerDeps(): ContainerReaderDeps {
+    return {
       ...this.#deps, isRootless: this.#options.rootless, pods: () => this.#pods.cache.list(), groupOf: (pod) => this.#cgroups.groupOf(pod),
       firstProcesses: (containers) => this.#stats.firstProcesses(containers), machine: () => required(this.#machine, 'the machine'),
-    }))
+    }
   }
 
   #count(): void {

@@ -104,6 +104,12 @@ export const containerHoldsMs = 5_000
 export const pathTimeoutMs = 10_000
 /** Longest attempt to mount what a server has; then its Pod is told, and it is tried again. */
 export const mountTimeoutMs = 30_000
+/** First wait before a resize that failed is tried again; it doubles up to syncBackOffMostMs. */
+export const resizeBackOffFirstMs = 1_000
+/** Largest file from which a container takes variables; with a larger one it does not start. */
+export const envFileBytes = 1024 * 1024
+/** Credentials that are remembered to have pulled from one repository, and its images that are open to all; the oldest must be shown again. */
+export const pullProofsKept = 100
 /** How often a running Pod is looked at again when nothing calls for it: volumes refresh at this pace. */
 export const resyncMs = 30_000
 
@@ -175,6 +181,8 @@ export const nodeStatusCheckMs = 10_000
 export const nodeImagesMs = 30_000
 /** The Node's status is written at least this often. */
 export const nodeStatusReportMs = 300_000
+/** Fields of it that the API has dropped, because it speaks an older release, are offered again after this time. */
+export const nodeStatusDroppedMs = 30_000
 /** How often it is looked which images are in use, and whether the disk has room. */
 export const imageCheckMs = 60_000
 /** Above this share of the disk in use, images that no container uses are removed, as in Kubernetes; */

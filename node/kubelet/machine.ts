@@ -8,6 +8,7 @@ import type { CgroupAbilities } from '../platform/cgroups.ts'
 export interface Machine {
   readonly processors: number
   readonly memoryBytes: number
+  readonly swapBytes: number
   readonly architecture: string
   readonly kernel: string
   readonly osImage: string
@@ -52,6 +53,7 @@ export async function readMachine(): Promise<Machine> {
   return {
     processors: cpus().length,
     memoryBytes: memoryFigure('MemTotal'),
+    swapBytes: memoryFigure('SwapTotal'),
     architecture: architectureName(arch()),
     kernel: release(),
     osImage: /^PRETTY_NAME="?([^"\n]*)"?$/m.exec(readText('/etc/os-release'))?.[1] ?? 'Linux',

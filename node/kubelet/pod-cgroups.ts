@@ -1,14 +1,31 @@
-// The control groups of Pods: named as the container runtime wants them, weighed and removed by the kubelet. The runtime makes them, and
-// removes only those of its containers. Nothing of this is there without root.
+// The control groups of Pods: named as the container runtime wants them, weighed, bounded and removed by the kubelet. The runtime makes
+// them, and removes only those of its containers. Nothing of this is there without root.
+import { rm } from 'node:fs/promises'
+import { basename } from 'node:path'
+import { isEqual } from '../objects/access.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
-import { removeCgroup, setCpuShares } from '../platform/cgroups.ts'
+import { type CgroupAbilities, type CgroupBounds, cpuPeriodMicros, readCgroupBounds, removeCgroup, setCgroupBounds, setCpuShares } from '../platform/cgroups.ts'
+import { failureCode } from '../platform/failures.ts'
 import { runCommand } from '../platform/processes.ts'
+import { limitsFailed } from './errors.ts'
 import type { CgroupDriver, Runtime } from './runtime/types.ts'
 import { cgroupPath } from './spec/cgroup-names.ts'
-import { qosClass } from './spec/resources.ts'
-import { identityOf } from './view.ts'
+import { podBounds, qosClass } from './spec/resources.ts'
+import { identityOf, specOf } from './view.ts'
 
 const qualities = ['guaranteed', 'burstable', 'besteffort'] as const
+
+const systemctlMs = 10_000
+/** Where systemd keeps what was set of a unit until the next boot. */
+const unitSettings = '/run/systemd/system.control'
+
+/** Systemd would undo what others write into its groups. */
+async function boundSlice(group: string, { cpuQuota, memoryBytes }: CgroupBounds): Promise<void> {
+  const cpu = cpuQuota === Infinity ? '' : `${(100 * cpuQuota) / cpuPeriodMicros}%`
+  const memory = memoryBytes === Infinity ? 'infinity' : memoryBytes
+  const { status, stderr } = await runCommand('systemctl', ['set-property', '--runtime', basename(group), `CPUQuota=${cpu}`, `MemoryMax=${memory}`], { timeoutMs: systemctlMs })
+  if (status !== 0) throw limitsFailed.make({ reason: `systemd does not set the limits of the Pod: ${stderr.trim()}` })
+}
 
 export class PodCgroups {
   readonly #runtime: Pick<Runtime, 'cgroupDriver'>
@@ -39,6 +56,25 @@ export class PodCgroups {
     return setCpuShares(cgroupPath(await this.#known(), this.#root, group.split('/')), shares)
   }
 
+  /**
+   * Holds a Pod whose sandbox runs to the limits that it states for itself. While its containers change theirs, it is `atLeast` as
+   * wide as before: in version 1 no container may have more than its Pod. Rejects with limitsFailed.
+   */
+  async bound(pod: Pod, abilities: CgroupAbilities, how: 'exactly' | 'atLeast'): Promise<void> {
+    const group = specOf(pod).resources?.limits === undefined ? undefined : await this.groupOf(pod)
+    if (group === undefined) return
+    try {
+      const [now, wanted] = [await readCgroupBounds(group, abilities), podBounds(pod)]
+      const widest = { cpuQuota: Math.max(now.cpuQuota, wanted.cpuQuota), memoryBytes: Math.max(now.memoryBytes, wanted.memoryBytes) }
+      const next = how === 'exactly' ? wanted : widest
+      if (isEqual(now, next)) return
+      await (this.#driver === 'systemd' ? boundSlice(group, next) : setCgroupBounds(group, next, abilities))
+    } catch (error) {
+      const code = limitsFailed.is(error) ? undefined : failureCode(error)
+      throw code === undefined ? error : limitsFailed.make({ reason: `the kernel does not set the limits of the Pod: ${code}` }, error)
+    }
+  }
+
   /** Removes the groups of a Pod that is gone; answers those that stay, because a process still sits in them. */
   async remove(podUid: string): Promise<readonly string[]> {
     const root = this.#root
@@ -46,7 +82,11 @@ export class PodCgroups {
     const driver = await this.#known()
     const paths = qualities.map((quality) => cgroupPath(driver, root, [quality, `pod${podUid}`]))
     // Systemd would go on to list a slice whose group somebody else removed. It knows one of the three; what is left is seen below.
-    if (driver === 'systemd') await runCommand('systemctl', ['stop', ...paths.map((path) => path.slice(path.lastIndexOf('/') + 1))], { timeoutMs: 10_000 })
+    if (driver === 'systemd') {
+      const slices = paths.map((path) => basename(path))
+      await runCommand('systemctl', ['stop', ...slices], { timeoutMs: systemctlMs })
+      await Promise.all(slices.map((slice) => rm(`${unitSettings}/${slice}.d`, { recursive: true, force: true })))
+    }
     const gone = await Promise.all(paths.map(removeCgroup))
     return paths.filter((_, index) => gone[index] !== true)
   }

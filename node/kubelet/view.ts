@@ -1,6 +1,6 @@
 // What is known of one Pod when it is looked at: its sandboxes and containers in the runtime, what probes say of them, and
 // which errors its last attempts met. Plain values, so that planning and status are functions of them.
-import type { Container, EphemeralContainer, Pod, PodSpec } from '../objects/generated/core-v1.ts'
+import type { Container, EphemeralContainer, Pod, PodSpec, ResourceRequirements } from '../objects/generated/core-v1.ts'
 import type { RuntimeContainerStatus, Sandbox } from './runtime/types.ts'
 import { assert, required } from '../../protocol/base/assert.ts'
 
@@ -34,8 +34,36 @@ export interface Refusal {
   readonly message: string
 }
 
+/** The resources of a Pod: its own, and those of its containers by name. */
+export interface Size {
+  readonly pod?: ResourceRequirements | undefined
+  readonly containers: { readonly [name: string]: ResourceRequirements }
+}
+
+/** A resize for which this node has no room: now (`Deferred`), or ever (`Infeasible`). */
+export interface PendingResize {
+  readonly reason: 'Deferred' | 'Infeasible'
+  readonly message: string
+  /** Of the Pod that asked for it. */
+  readonly generation: number | undefined
+}
+
+/** A resize that is allocated, and not yet in force everywhere. */
+export interface ResizeInProgress {
+  /** What is in force. */
+  readonly actuated: Size
+  /** By id: containers that must start again to get their new size. */
+  readonly toRestart: ReadonlySet<string>
+  readonly generation: number | undefined
+  /** What the last attempt met. */
+  readonly error: string | undefined
+}
+
 export interface PodView {
+  /** With the resources that are allocated to it, which after a resize need not be those of its spec. */
   readonly pod: Pod
+  readonly pendingResize?: PendingResize | undefined
+  readonly resizeInProgress?: ResizeInProgress | undefined
   /** Newest first. */
   readonly sandboxes: readonly Sandbox[]
   /** Of the newest sandbox when it is ready; empty in the host's network. */

@@ -1,4 +1,4 @@
-// Weighs and removes control groups. Only empty ones can be removed, so nothing that runs is ever touched; one that a process on its
+// Weighs, bounds and removes control groups. Only empty ones can be removed, so nothing that runs is ever touched; one that a process on its
 // way out still sits in stays, and the answer says so. It makes none: runtimes do.
 import { readFile, readdir, rmdir, statfs, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -56,4 +56,39 @@ export async function setCpuShares(group: string, shares: number): Promise<boole
   // Opened as it is: these files cannot be made.
   const set = files.map(([hierarchy, file, value]) => writeFile(join(root, hierarchy, group, file), String(value), { flag: 'r+' }).then(() => true, ifMissing(false)))
   return (await Promise.all(set)).includes(true)
+}
+
+/** The period over which the kernel counts a group's quota of processor time. */
+export const cpuPeriodMicros = 100_000
+
+/** The most that a group may use; Infinity where it has no bound. */
+export interface CgroupBounds {
+  /** Microseconds in each period. */
+  readonly cpuQuota: number
+  readonly memoryBytes: number
+}
+
+/** The files of the bounds that this machine's kernel knows, each with its word for none. */
+function boundFiles(group: string, { isUnified, controllers }: CgroupAbilities): readonly { readonly bound: keyof CgroupBounds; readonly path: string; readonly none: string }[] {
+  const files = [['cpuQuota', 'cpu', 'cpu.max', 'cpu.cfs_quota_us'], ['memoryBytes', 'memory', 'memory.max', 'memory.limit_in_bytes']] as const
+  return files.filter(([, controller]) => controllers.has(controller)).map(([bound, controller, unified, own]) =>
+    (isUnified ? { bound, path: join(root, group, unified), none: 'max' } : { bound, path: join(root, controller, group, own), none: '-1' }))
+}
+
+/** The bounds that a group has. Rejects if there is no such group. */
+export async function readCgroupBounds(group: string, abilities: CgroupAbilities): Promise<CgroupBounds> {
+  const bounds = { cpuQuota: Infinity, memoryBytes: Infinity }
+  for (const { bound, path } of boundFiles(group, abilities)) {
+    const value = Number.parseInt(await readFile(path, 'utf8'), 10)
+    // Version 1 says that memory has no bound by the largest number that it has.
+    if (value > 0 && Number.isSafeInteger(value)) bounds[bound] = value
+  }
+  return bounds
+}
+
+/** Bounds a group, in either version. Rejects if there is no such group, or the kernel refuses. */
+export async function setCgroupBounds(group: string, bounds: CgroupBounds, abilities: CgroupAbilities): Promise<void> {
+  for (const { bound, path, none } of boundFiles(group, abilities)) {
+    await writeFile(path, bounds[bound] === Infinity ? none : String(bounds[bound]), { flag: 'r+' })
+  }
 }

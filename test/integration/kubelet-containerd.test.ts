@@ -149,7 +149,8 @@ describe('integration / kubelet on containerd', function () {
   const hasGroups = (): boolean => !containerd.rootless && existsSync('/sys/fs/cgroup/memory')
 
   it('sets limits in control groups', async () => {
-    await create('limited', { containers: [{ name: 'main', image: 'busybox', command: sleeper, resources: { limits: { memory: '64Mi', cpu: '500m' } } }] })
+    const limits = { memory: '64Mi', cpu: '500m' }
+    await create('limited', { containers: [{ name: 'main', image: 'busybox', command: sleeper, resources: { limits, requests: limits } }] })
     await until('ready', 'limited', isReady)
     const [container] = (await runtime.listContainers((await pod('limited'))?.metadata.uid))
     const path = `/sys/fs/cgroup/memory${containerd.cgroup}/guaranteed/pod${(await pod('limited'))?.metadata.uid}/${container?.id}/memory.limit_in_bytes`

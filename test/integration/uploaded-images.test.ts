@@ -37,7 +37,7 @@ describe('integration / uploaded images', function () {
   before(async () => {
     containerd = await startContainerd([])
     runtime = criRuntime(containerd.endpoint)
-    const options = { ctrPath: 'ctr', endpoint: containerd.endpoint, archivesDirectory: join(containerd.folder, 'archives') }
+    const options = { ctrPath: 'ctr', endpoint: containerd.endpoint, archivesDirectory: join(containerd.folder, 'archives'), dataDirectory: containerd.folder }
     images = new Images({ runtime, clock, logger: silentLogger }, options)
     archives = new Archives({ runtime, clock }, options)
     await archives.whenKnown('registry.k8s.io/pause:3.6')
@@ -59,7 +59,7 @@ describe('integration / uploaded images', function () {
   const ctr = (...args: readonly string[]): string => containerd.exec('ctr', '-a', containerd.endpoint, '-n', 'k8s.io', ...args)
   const snapshots = (): number => ctr('snapshots', 'list').trim().split('\n').length
   const contents = async (): Promise<unknown> => [await archives.names(), [...await archives.blobs()].toSorted(), snapshots()]
-  const ensure = (image: string): Promise<ImageResult> => images.ensure('uid', { name: 'web', image, imagePullPolicy: 'Always' }, [], () => undefined)
+  const ensure = (image: string): Promise<ImageResult> => images.ensure('uid', { image, imagePullPolicy: 'Always' }, [], () => undefined)
 
   function layer(name: string): Buffer {
     const root = mkdtempSync(join(containerd.folder, 'layer-'))

@@ -2,7 +2,7 @@
 // them; images are there when a test says so. It keeps the same contract suite as the real one.
 import { runtimeError } from '../../node/kubelet/errors.ts'
 import type { Clock } from '../../node/base/clock.ts'
-import type { CgroupDriver, ContainerConfig, ContainerCount, ExecResult, Runtime, RuntimeContainerStatus, RuntimeHealth, RuntimeImage, Sandbox, SandboxConfig } from '../../node/kubelet/runtime/types.ts'
+import type { CgroupDriver, ContainerConfig, ContainerCount, ContainerResources, ExecResult, Runtime, RuntimeContainerStatus, RuntimeHealth, RuntimeImage, Sandbox, SandboxConfig } from '../../node/kubelet/runtime/types.ts'
 
 const podUidLabel = 'io.kubernetes.pod.uid'
 
@@ -21,6 +21,10 @@ export class FakeRuntime implements Runtime {
   exec: (id: string, command: readonly string[]) => Promise<ExecResult> = () => Promise.resolve({ stdout: new Uint8Array(), stderr: new Uint8Array(), exitCode: 0 })
   networkReady = true
   handlers: RuntimeHealth['handlers'] = []
+  hasGroupsPolicy = false
+  versionText = '1.0-fake'
+  /** By container id: what its control group was last told after its start. */
+  readonly updates = new Map<string, ContainerResources>()
   readonly #clock: Clock
   #count = 0
 
@@ -58,7 +62,7 @@ export class FakeRuntime implements Runtime {
   }
 
   version(): Promise<{ readonly name: string; readonly version: string }> {
-    return Promise.resolve({ name: 'containerd', version: '1.0-fake' })
+    return Promise.resolve({ name: 'containerd', version: this.versionText })
   }
 
   cgroupDriver(): Promise<CgroupDriver> {
@@ -72,7 +76,7 @@ export class FakeRuntime implements Runtime {
   }
 
   status(): Promise<RuntimeHealth> {
-    return Promise.resolve({ runtimeReady: true, networkReady: this.networkReady, message: this.networkReady ? '' : 'no network', handlers: this.handlers })
+    return Promise.resolve({ runtimeReady: true, networkReady: this.networkReady, message: this.networkReady ? '' : 'no network', handlers: this.handlers, hasGroupsPolicy: this.hasGroupsPolicy })
   }
 
   listSandboxes(podUid?: string): Promise<readonly Sandbox[]> {
@@ -139,6 +143,11 @@ export class FakeRuntime implements Runtime {
     if (message !== undefined) this.containers.set(id, { ...container, state: 'exited', exitCode: 128, finishedMs: this.#clock.wallMs(), reason: 'StartError', message })
     this.#call('startContainer', container.name)
     this.containers.set(id, { ...container, state: 'running', startedMs: this.#clock.wallMs() })
+  }
+
+  async updateContainer(id: string, resources: ContainerResources): Promise<void> {
+    this.#call('updateContainer', this.#container('UpdateContainerResources', id).name)
+    this.updates.set(id, resources)
   }
 
   async stopContainer(id: string, graceSeconds: number): Promise<void> {

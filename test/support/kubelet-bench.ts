@@ -32,7 +32,13 @@ export class KubeletBench {
   /** Resolves when the rules are those of the daemon's present life. */
   rules: Promise<void> = Promise.resolve()
   askedForRules = false
-  kubelet: Kubelet = this.make()
+  readonly #options: Partial<KubeletOptions>
+  kubelet: Kubelet
+
+  constructor(options: Partial<KubeletOptions> = {}) {
+    this.#options = options
+    this.kubelet = this.make()
+  }
 
   make(): Kubelet {
     return createKubelet({
@@ -51,7 +57,7 @@ export class KubeletBench {
       },
       waitEndpointOut: () => Promise.resolve(true),
       networkReady: () => this.networkReady,
-    }, testOptions(this.folder))
+    }, { ...testOptions(this.folder), ...this.#options })
   }
 
   async start(): Promise<void> {

@@ -72,7 +72,7 @@ export class KubeletUsage {
   #ask(node: string, nowMs: number): Promise<Summary | undefined> {
     const known = this.#asked.get(node)
     if (known !== undefined) return known.answer
-    const answer = this.#read<Summary>(node, '/stats/summary')
+    const answer = this.#read<Summary>(node, '/stats/summary?only_cpu_and_memory=true')
     this.#asked.set(node, { atMs: nowMs, answer })
     return answer
   }

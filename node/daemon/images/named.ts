@@ -12,7 +12,8 @@ const onlyTelling = ['/registry/core/nodes/', '/registry/core/events/']
 const workloads = ['apps/deployments', 'apps/statefulsets', 'apps/daemonsets', 'batch/cronjobs', 'batch/jobs', 'apps/replicasets', 'core/pods']
 
 const uploadedNames = new RegExp(uploadedPattern, 'g')
-const imageFields = /"image":"([^"\\]+)"/g
+/** That of a container is a name; that of a volume has the name as its `reference`. */
+const imageFields = /"image":(?:\{(?:"pullPolicy":"\w*",)?"reference":)?"([^"\\]+)"/g
 
 const decoder = new TextDecoder()
 

@@ -3,6 +3,7 @@
 import type { Secret } from '../../objects/generated/core-v1.ts'
 import type { ImageCredentials } from '../runtime/types.ts'
 import { completeImageName } from './names.ts'
+import type { PullCredentials } from './pull-rights.ts'
 
 interface AuthEntry {
   readonly username?: string
@@ -64,13 +65,14 @@ function matchesPart(pattern: string, part: string): boolean {
 }
 
 /** The credentials for the image's registry. */
-export function credentialsFor(image: string, secrets: readonly Secret[]): readonly ImageCredentials[] {
-  const found: ImageCredentials[] = []
+export function credentialsFor(image: string, secrets: readonly Secret[]): readonly PullCredentials[] {
+  const found: PullCredentials[] = []
   for (const secret of secrets) {
+    const { uid } = secret.metadata
     for (const [server, entry] of Object.entries(entriesOf(secret))) {
       try {
         const credential = covers(server, image) && isRecord(entry) ? credentialOf(entry) : undefined
-        if (credential !== undefined) found.push(credential)
+        if (credential !== undefined) found.push(uid === undefined ? credential : { ...credential, secretUid: uid })
       } catch {
         // Base64 that is none: this entry says nothing.
       }

@@ -3,20 +3,23 @@
 // wants it. The registry is asked first, if there is one: what it has under a name is what people mean by it.
 // An image that was loaded by hand is used as it is even where the policy says Always: no registry knows a newer one. And
 // when the registry cannot be reached, an image that is present serves: a machine that is cut off still starts its Pods.
-// An uploaded image is in no registry, and comes from other peers alone.
+// An uploaded image is in no registry, and comes from other peers alone. An image that a Pod has no right to (pull-rights.ts) is not
+// there for that Pod.
+import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
-import type { Container } from '../../objects/generated/core-v1.ts'
 import type { DescribedImage } from '../../objects/images/documents.ts'
 import { isUploaded, uploadHost } from '../../objects/images/reference.ts'
 import { imageLoadFailed, imageStoreFailed, peerImageRefused, runtimeError } from '../errors.ts'
 import { askOthersAgainMs, imageBackOffFirstMs, restartBackOffMostMs, shortDiskUnusedMs } from '../limits.ts'
 import { backOffMs } from '../back-off.ts'
-import type { ImageCredentials, Runtime, RuntimeImage } from '../runtime/types.ts'
+import type { Runtime, RuntimeImage } from '../runtime/types.ts'
+import type { WantedImage } from '../spec/image-volumes.ts'
 import { Archives } from './archives.ts'
 import type { ArchivesOptions } from './archives.ts'
 import { completeImageName, imageNameError, isIrreplaceable, isLoaded, pullPolicy } from './names.ts'
+import { type PullCredentials, PullRights } from './pull-rights.ts'
 import { unlessSilent, unlessStalled } from './stalled.ts'
 import type { Holdings, ImageSources, ImageStore, LayerSupply } from './types.ts'
 import { ownArchitecture, UploadedImages } from './uploaded.ts'
@@ -54,6 +57,12 @@ interface Asked {
   readonly refusal: string | undefined
 }
 
+/** What a pull has brought, and which credentials the registry took, if it needed any. */
+interface Pulled {
+  readonly ref: string
+  readonly by?: PullCredentials
+}
+
 /** What a registry says that answers and refuses; numbers stand alone, for digests have them too. */
 const refusals = /unauthorized|authorization failed|denied|not found|manifest unknown|\b40[134]\b/i
 
@@ -64,34 +73,38 @@ export class Images implements ImageStore {
   readonly #deps: ImagesDeps
   readonly #archives: Archives
   readonly #uploaded: UploadedImages
+  readonly #rights: PullRights
   /** By Pod and name: one that was made anew, with the right secret say, does not wait for what the old one met. */
   readonly #failures = new Map<string, Failure>()
   /** By name and credentials: nobody gets an image by the right of another. */
-  readonly #pulls = new Map<string, Promise<string>>()
+  readonly #pulls = new Map<string, Promise<Pulled>>()
   readonly #askedOthers = new Map<string, Asked>()
   readonly #offers = new Map<string, Promise<RuntimeImage | undefined>>()
 
-  constructor(deps: ImagesDeps, options: ArchivesOptions) {
+  constructor(deps: ImagesDeps, options: ArchivesOptions & { readonly dataDirectory: string }) {
     this.#deps = deps
+    this.#rights = new PullRights(deps.runtime, join(options.dataDirectory, 'pull-rights.json'))
     this.#archives = new Archives(deps, options)
     this.#uploaded = new UploadedImages({ ...deps, archives: this.#archives })
   }
 
-  /** Makes sure that the image of a Pod's container is here, as its policy says. `onPull` is called before a pull begins. */
-  async ensure(podUid: string, container: Container, credentials: readonly ImageCredentials[], onPull: () => void): Promise<ImageResult> {
+  /** Makes sure that the image of a Pod's container or volume is here, as its policy says. `onPull` is called before a pull begins. */
+  async ensure(podUid: string, container: WantedImage, credentials: readonly PullCredentials[], onPull: () => void): Promise<ImageResult> {
     const name = container.image ?? ''
     const mistake = imageNameError(name)
     if (mistake !== undefined) return { ok: false, reason: 'InvalidImageName', message: `Failed to apply default image tag "${name}": couldn't parse image name "${name}": ${mistake}`, retryAtMs: undefined }
     const policy = pullPolicy(name, container.imagePullPolicy)
     const complete = completeImageName(name)
     if (isUploaded(complete)) return this.#ensureUploaded(podUid, complete, onPull)
-    const present = await this.#archives.status(complete)
+    const found = await this.#archives.status(complete)
+    const present = found !== undefined && await this.#rights.allows(complete, found, credentials) ? found : undefined
     if (present !== undefined && (policy !== 'Always' || isLoaded(present))) return { ok: true, image: present, ref: present.id, pulled: false }
     if (policy === 'Never') {
-      return await this.#fromOthers(complete, 'the pull policy is Never') ?? { ok: false, reason: 'ErrImageNeverPull', message: `Container image "${name}" is not present with pull policy of Never`, retryAtMs: undefined }
+      const offered = found === undefined ? await this.#fromOthers(complete, 'the pull policy is Never') : undefined
+      return offered ?? { ok: false, reason: 'ErrImageNeverPull', message: `Container image "${name}" is not present with pull policy of Never`, retryAtMs: undefined }
     }
     const pull = this.#pull(podUid, name, present, credentials, onPull)
-    if (present !== undefined || this.#deps.imageFromPeers === undefined) return pull
+    if (found !== undefined || this.#deps.imageFromPeers === undefined) return pull
     const answer = await unlessSilent(this.#deps, pull)
     if (answer?.ok === true) return answer
     const offered = await this.#fromOthers(complete, answer?.message ?? 'nothing has arrived from the registry yet')
@@ -228,7 +241,7 @@ export class Images implements ImageStore {
     return undefined
   }
 
-  async #pull(podUid: string, name: string, present: RuntimeImage | undefined, credentials: readonly ImageCredentials[], onPull: () => void): Promise<ImageResult> {
+  async #pull(podUid: string, name: string, present: RuntimeImage | undefined, credentials: readonly PullCredentials[], onPull: () => void): Promise<ImageResult> {
     const nowMs = this.#deps.clock.bootMs()
     const complete = completeImageName(name)
     const key = `${podUid} ${complete}`
@@ -239,11 +252,12 @@ export class Images implements ImageStore {
     }
     try {
       onPull()
-      const ref = await this.#pullOnce(complete, credentials)
+      const { ref, by } = await this.#pullOnce(complete, credentials)
       this.#failures.delete(key)
       const image = await this.#deps.runtime.imageStatus(complete)
-      if (image !== undefined) return { ok: true, image, ref, pulled: true }
-      return this.#failed(key, `failed to pull image "${name}": it is gone again`)
+      if (image === undefined) return this.#failed(key, `failed to pull image "${name}": it is gone again`)
+      await this.#rights.pulled(complete, image, by)
+      return { ok: true, image, ref, pulled: true }
     } catch (error) {
       const message = runtimeError.is(error) ? error.details.reason : String(error)
       const failed = this.#failed(key, message)
@@ -263,7 +277,7 @@ export class Images implements ImageStore {
   }
 
   /** One pull of a name at a time; who asks meanwhile with the same credentials waits for it. */
-  #pullOnce(complete: string, credentials: readonly ImageCredentials[]): Promise<string> {
+  #pullOnce(complete: string, credentials: readonly PullCredentials[]): Promise<Pulled> {
     const key = JSON.stringify([complete, credentials])
     const running = this.#pulls.get(key)
     if (running !== undefined) return running
@@ -272,15 +286,17 @@ export class Images implements ImageStore {
     return pull
   }
 
-  async #tryPull(complete: string, credentials: readonly ImageCredentials[]): Promise<string> {
-    for (const credential of credentials) {
+  async #tryPull(complete: string, credentials: readonly PullCredentials[]): Promise<Pulled> {
+    for (const by of credentials) {
+      const { username, password, secretUid } = by
+      if (secretUid !== undefined) await this.#rights.guard(complete)
       try {
-        return await unlessStalled(this.#deps, (signal) => this.#deps.runtime.pullImage(complete, credential, signal))
+        return { ref: await unlessStalled(this.#deps, (signal) => this.#deps.runtime.pullImage(complete, { username, password }, signal)), by }
       } catch (error) {
         // The next credential may fit; a registry that is away will fail the last try as well.
         if (!runtimeError.is(error) || !refusals.test(error.details.reason)) throw error
       }
     }
-    return unlessStalled(this.#deps, (signal) => this.#deps.runtime.pullImage(complete, undefined, signal))
+    return { ref: await unlessStalled(this.#deps, (signal) => this.#deps.runtime.pullImage(complete, undefined, signal)) }
   }
 }

@@ -21,15 +21,21 @@ export function completeImageName(name: string): string {
   return full.includes('@') || /:[^/]*$/.test(path) ? full : `${full}:latest`
 }
 
-/** Whether a container of the Pod runs this image, whose name is complete. */
-export const namesImage = (pod: JsonOf<Pod>, image: string): boolean =>
-  (['initContainers', 'containers', 'ephemeralContainers'] as const).flatMap((list) => objectsIn(pod, 'spec', list)).some((container) => completeImageName(stringIn(container, 'image')) === image)
+/** Whether a container of the Pod runs this image, whose name is complete, or a volume is made of it. */
+export function namesImage(pod: JsonOf<Pod>, image: string): boolean {
+  const containers = (['initContainers', 'containers', 'ephemeralContainers'] as const).flatMap((list) => objectsIn(pod, 'spec', list))
+  const ofVolumes = objectsIn(pod, 'spec', 'volumes').map((volume) => stringIn(volume, 'image', 'reference'))
+  return [...containers.map((container) => stringIn(container, 'image')), ...ofVolumes].some((name) => completeImageName(name) === image)
+}
 
 /** Whether the Node's status has this image, whose name is complete. It lists the largest ones only. */
 export const listsImage = (node: Node, image: string): boolean => node.status?.images?.some(({ names }) => names?.includes(image)) === true
 
 /** Without the tag that a name may end with. */
 export const withoutTag = (name: string): string => name.replace(/:[^/:]*$/, '')
+
+/** A complete name without its tag and digest. */
+export const repositoryOf = (name: string): string => withoutTag(name.replace(/@.*$/, ''))
 
 const host = /^(?:[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?)*|\[[a-fA-F0-9:]+\])(?::\d+)?$/
 const repository = /^[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*(?:\/[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*)*$/

@@ -6,14 +6,14 @@ import type { Client } from '../../client/client.ts'
 import { ifAlreadyExists, ifNotFound, isNotFound } from '../../client/errors.ts'
 import { leases, nodes } from '../../client/resource-types.ts'
 import type { Lease } from '../../objects/generated/coordination-v1.ts'
-import type { Node } from '../../objects/generated/core-v1.ts'
+import type { Node, NodeStatus } from '../../objects/generated/core-v1.ts'
 import type { DeviceAmounts } from '../devices/stock.ts'
 import { runtimeError } from '../errors.ts'
 import type { Images } from '../images/images.ts'
-import { leaseAgainMs, leaseDurationSeconds, leaseRenewMs, nodeImagesMs, nodeStatusCheckMs, nodeStatusReportMs, unreadyGraceMs } from '../limits.ts'
+import { leaseAgainMs, leaseDurationSeconds, leaseRenewMs, nodeImagesMs, nodeStatusCheckMs, nodeStatusDroppedMs, nodeStatusReportMs, unreadyGraceMs } from '../limits.ts'
 import { readUse } from '../machine.ts'
 import type { Machine } from '../machine.ts'
-import type { Runtime } from '../runtime/types.ts'
+import type { Runtime, RuntimeHealth } from '../runtime/types.ts'
 import type { KubeletOptions, NodePlace } from '../types.ts'
 import { newNode, nodeAnnotations, nodeCapacity, nodeLabels, nodeStatus, nodeStatusChanged, nodeStatusPatch, placeMetadata } from './node-status.ts'
 import type { NodeFacts } from './node-status.ts'
@@ -48,6 +48,8 @@ export class NodeAgent {
   #kubeletPort = 0
   #diskBytes = 0
   #reportedMs = 0
+  /** The last write, and what the API made of it. */
+  #written: { readonly sent: NodeStatus; readonly stored: NodeStatus } | undefined
   #statusTimer: Timer | undefined
   #leaseTimer: Timer | undefined
   #running: Promise<unknown> = Promise.resolve()
@@ -58,7 +60,9 @@ export class NodeAgent {
   #lookDueMs = 0
   #unreadySinceMs: number | undefined
   /** What the runtime said when it answered last: its images do not vanish because it restarts. */
-  #seen: Pick<NodeFacts, 'images' | 'handlers'> & { readonly version: { readonly name: string; readonly version: string } } = { version: { name: 'containerd', version: 'unknown' }, images: [], handlers: [] }
+  #seen: Pick<NodeFacts, 'images' | 'handlers' | 'hasGroupsPolicy'> & { readonly version: { readonly name: string; readonly version: string } } = {
+    version: { name: 'containerd', version: 'unknown' }, images: [], handlers: [], hasGroupsPolicy: false,
+  }
 
   constructor(deps: AgentDeps, options: KubeletOptions) {
     this.#deps = deps
@@ -117,16 +121,17 @@ export class NodeAgent {
     this.#diskBytes = use.diskBytes
     const status = await runtime.status().catch((error: unknown) => {
       if (!runtimeError.is(error)) throw error
-      return { runtimeReady: false, networkReady: false, message: error.message, handlers: [] }
+      return { runtimeReady: false, networkReady: false, message: error.message, handlers: [], hasGroupsPolicy: false }
     })
     if (!status.runtimeReady) this.#lookDueMs = 0
-    else if (this.#deps.clock.bootMs() >= this.#lookDueMs) await this.#look(status.handlers)
+    else if (this.#deps.clock.bootMs() >= this.#lookDueMs) await this.#look(status)
     const hasNetwork = this.#deps.networkReady()
     return {
       machine,
       use,
       images: this.#seen.images,
       handlers: this.#seen.handlers,
+      hasGroupsPolicy: this.#seen.hasGroupsPolicy,
       devices: this.#deps.devices(),
       kubeletPort: this.#kubeletPort,
       place: this.#deps.place?.(),
@@ -140,13 +145,13 @@ export class NodeAgent {
     }
   }
 
-  async #look(handlers: NodeFacts['handlers']): Promise<void> {
+  async #look({ handlers, hasGroupsPolicy }: RuntimeHealth): Promise<void> {
     const { clock, images, runtime } = this.#deps
     // Before the questions: whoever hurries meanwhile gets another look.
     this.#lookDueMs = clock.bootMs() + nodeImagesMs
     try {
       const [version, listed] = await Promise.all([runtime.version(), images.list()])
-      this.#seen = { version, images: listed, handlers }
+      this.#seen = { version, images: listed, handlers, hasGroupsPolicy }
     } catch (error) {
       this.#lookDueMs = 0
       throw error
@@ -170,12 +175,19 @@ export class NodeAgent {
     if (!isReady && this.#mayRecover(old, facts.nowMs)) return false
     if (isReady) this.#unreadySinceMs = undefined
     const isDue = facts.nowMs - this.#reportedMs >= nodeStatusReportMs
-    if (isDue || nodeStatusChanged(old.status, status)) {
-      await client.patch(this.#options.nodeName, undefined, nodeStatusPatch(status, old.status), { subresource: 'status' })
+    if (isDue || (nodeStatusChanged(old.status, status) && !this.#wasJustDropped(old, status, facts.nowMs))) {
+      const answer = await client.patch(this.#options.nodeName, undefined, nodeStatusPatch(status, old.status), { subresource: 'status' })
+      this.#written = { sent: status, stored: answer.status ?? {} }
       this.#reportedMs = facts.nowMs
     }
     this.#warned = false
     return isReady
+  }
+
+  /** While a cluster is upgraded, its API drops the fields that are new: it is not told the same with every look. */
+  #wasJustDropped(old: Node, status: NodeStatus, nowMs: number): boolean {
+    if (this.#written === undefined || nowMs - this.#reportedMs >= nodeStatusDroppedMs) return false
+    return !nodeStatusChanged(this.#written.sent, status) && !nodeStatusChanged(old.status, this.#written.stored)
   }
 
   /** A daemon or a runtime that restarts is back in a moment; a Node that turned NotReady would lose its Pods for it. */

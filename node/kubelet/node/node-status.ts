@@ -3,6 +3,7 @@
 import { timestamp } from '../../base/clock.ts'
 import { volumesDirectory } from '../../objects/volumes/annotations.ts'
 import type { ContainerImage, Node, NodeCondition, NodeStatus } from '../../objects/generated/core-v1.ts'
+import { declaredFeatures, type Platform, usableHandlers } from '../abilities.ts'
 import type { DeviceAmounts } from '../devices/stock.ts'
 import { nodeImageNames, nodeImages, podsPerNode } from '../limits.ts'
 import type { Machine, MachineUse } from '../machine.ts'
@@ -16,6 +17,7 @@ export interface NodeFacts {
   readonly runtime: { readonly name: string; readonly version: string; readonly ready: boolean; readonly networkReady: boolean; readonly message: string }
   readonly images: readonly RuntimeImage[]
   readonly handlers: readonly RuntimeHandler[]
+  readonly hasGroupsPolicy: boolean
   readonly devices: DeviceAmounts
   readonly kubeletPort: number
   readonly place?: NodePlace | undefined
@@ -102,6 +104,7 @@ export function nodeCapacity(options: KubeletOptions, machine: Machine, diskByte
 /** The whole status; conditions and resources of others are kept, transition times move with the status only. */
 export function nodeStatus(options: KubeletOptions, facts: NodeFacts, old: NodeStatus | undefined): NodeStatus {
   const { machine, runtime } = facts
+  const platform: Platform = { ...facts, kernel: machine.kernel, rootless: options.rootless }
   // What others advertise in the capacity, Pods may take like the rest (Kubernetes documentation, Advertise Extended Resources for a Node).
   const amounts = { ...old?.capacity, ...facts.devices.capacity, ...capacity(options, { machine, diskBytes: facts.use.diskBytes }) }
   return {
@@ -112,18 +115,21 @@ export function nodeStatus(options: KubeletOptions, facts: NodeFacts, old: NodeS
     daemonEndpoints: { kubeletEndpoint: { Port: facts.kubeletPort } },
     images: imageList(facts.images),
     // A runtime that was replaced by an older one tells no more: then nothing must be left of what it said.
-    ...(facts.handlers.length === 0 && (old?.runtimeHandlers ?? []).length === 0 ? {} : { runtimeHandlers: facts.handlers }),
+    ...(facts.handlers.length === 0 && (old?.runtimeHandlers ?? []).length === 0 ? {} : { runtimeHandlers: usableHandlers(platform) }),
+    features: { supplementalGroupsPolicy: facts.hasGroupsPolicy },
+    declaredFeatures: declaredFeatures(platform),
     nodeInfo: {
       architecture: machine.architecture,
       bootID: machine.bootId,
       containerRuntimeVersion: `${runtime.name}://${runtime.version}`,
       kernelVersion: machine.kernel,
-      kubeProxyVersion: options.version,
+      kubeProxyVersion: '',
       kubeletVersion: options.version,
       machineID: machine.machineId,
       operatingSystem: 'linux',
       osImage: machine.osImage,
       systemUUID: machine.systemUuid,
+      ...(machine.swapBytes === 0 ? {} : { swap: { capacity: machine.swapBytes } }),
     },
   }
 }
@@ -131,7 +137,8 @@ export function nodeStatus(options: KubeletOptions, facts: NodeFacts, old: NodeS
 /** The merge patch from the old status to this one: a resource that is advertised no longer stays allocatable unless it is named. */
 export function nodeStatusPatch(status: NodeStatus, old: NodeStatus | undefined): object {
   const gone = Object.keys(old?.allocatable ?? {}).filter((name) => status.allocatable?.[name] === undefined)
-  return { status: { ...status, allocatable: { ...status.allocatable, ...Object.fromEntries(gone.map((name) => [name, null])) } } }
+  const allocatable = { ...status.allocatable, ...Object.fromEntries(gone.map((name) => [name, null])) }
+  return { status: { ...status, allocatable, nodeInfo: { ...(old?.nodeInfo?.swap === undefined ? {} : { swap: null }), ...status.nodeInfo } } }
 }
 
 /** The annotations that every kubelet sets. */

@@ -8,6 +8,7 @@ import { amountsOf, podRequests } from '../../objects/pods/requests.ts'
 import { safeSysctls } from '../../objects/pods/security-levels.ts'
 import { untoleratedTaint } from '../../objects/pods/tolerations.ts'
 import { sysctlName } from '../spec/configs.ts'
+import { shortageMessage } from '../spec/resources.ts'
 import { specOf } from '../view.ts'
 import type { Refusal } from '../view.ts'
 
@@ -58,7 +59,7 @@ function shortage(pod: Pod, { node, others, isServed }: Place): Refusal | undefi
     if (requested === 0 || most === undefined || isServed?.(name) === true) continue
     const used = name === 'pods' ? others.length : others.reduce((sum, other) => sum + (podRequests(other).get(name) ?? 0), 0)
     if (requested <= most - used) continue
-    return { reason: `OutOf${name}`, message: `Node didn't have enough resource: ${name}, requested: ${requested}, used: ${used}, capacity: ${most}` }
+    return { reason: `OutOf${name}`, message: shortageMessage(name, requested, used, most) }
   }
   return undefined
 }

@@ -10,8 +10,10 @@ import { nodes, pods } from '../../client/resource-types.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
+import type { Lack } from '../abilities.ts'
 import { backOffMs } from '../back-off.ts'
 import type { Devices } from '../devices/devices.ts'
+import { runtimeError } from '../errors.ts'
 import { refusalFirstMs, refusalForgetMs, refusalMostMs } from '../limits.ts'
 import { identityOf } from '../view.ts'
 import type { PodView, Refusal } from '../view.ts'
@@ -24,6 +26,9 @@ export interface AdmitterDeps {
   /** This peer's Node and its Pods, as far as its own copy of the state has them. */
   readonly node: () => Node | undefined
   readonly pods: () => readonly Pod[]
+  /** The Pod with the resources that are allocated to it. */
+  readonly allocatedPod: (pod: Pod) => Pod
+  readonly lack: (pod: Pod) => Promise<Lack | undefined>
   readonly devices: Pick<Devices, 'give' | 'isServed'>
   /** What is known of the Node before it is registered. */
   readonly unregistered: () => Node
@@ -67,7 +72,7 @@ export class Admitter {
     if (known !== undefined) return known
     // What runs has been taken by an earlier daemon that did not get to say so.
     if (pod.status?.startTime !== undefined || isPodTerminal(pod) || sandboxes.length > 0) return this.#settle(uid, admitted)
-    const refusal = await this.#misfit(pod)
+    const refusal = await this.#inability(pod) ?? await this.#misfit(pod)
     if (refusal !== undefined) return this.#refuse(pod, refusal)
     // It has its place from here on, so that nobody else gets that while a plugin makes devices ready.
     this.#settle(uid, admitted)
@@ -77,6 +82,15 @@ export class Admitter {
     if (giving.kind === 'refused') return this.#refuse(pod, giving.refusal)
     this.#tell(pod, 'WaitingForDevices', giving.message)
     return { waitMs: giving.waitMs }
+  }
+
+  /** While the runtime cannot be asked, the Pod is taken: nothing of it starts before it has been. */
+  async #inability(pod: Pod): Promise<Refusal | undefined> {
+    const lack = await this.#deps.lack(pod).catch((error: unknown) => {
+      if (!runtimeError.is(error)) throw error
+      return undefined
+    })
+    return lack?.refusal === undefined ? undefined : { reason: lack.refusal, message: lack.message }
   }
 
   /** Why the Pod does not fit here, by the newest that is known. */
@@ -120,7 +134,7 @@ export class Admitter {
       return verdict === undefined ? other.status?.startTime !== undefined : verdict.refusal === undefined
     }
     const others = this.#deps.pods().filter((other) => identityOf(other).uid !== uid && !isPodTerminal(other) && isTaken(other))
-    return refusalOf(pod, { node, others, unsafeSysctls: this.#unsafeSysctls, isServed: (resource) => this.#deps.devices.isServed(resource) })
+    return refusalOf(pod, { node, others: others.map(this.#deps.allocatedPod), unsafeSysctls: this.#unsafeSysctls, isServed: (resource) => this.#deps.devices.isServed(resource) })
   }
 
   /** How long the Pod's refusal must wait for the sake of its owner; counts it when it need not. */

@@ -1,9 +1,10 @@
 // The conditions that the kubelet owns on a Pod: PodReadyToStartContainers, Initialized, Ready, ContainersReady and
-// PodScheduled, and DisruptionTarget on one that it evicts for the sake of others, with Kubernetes' reasons and messages.
-// Pure. Conditions of other types pass through untouched.
+// PodScheduled; those of a resize and of a restart of all containers; and DisruptionTarget on one that it evicts for the sake of
+// others. With Kubernetes' reasons and messages. Pure. Conditions of other types pass through untouched.
 import { timestamp } from '../../base/clock.ts'
 import type { ContainerStatus, PodCondition } from '../../objects/generated/core-v1.ts'
 import type { PodPlan } from './plan.ts'
+import { mayRestartAll } from './restart-rules.ts'
 import { containersOf, readySandbox, specOf } from '../view.ts'
 import type { PodView } from '../view.ts'
 
@@ -20,6 +21,8 @@ interface Verdict {
   readonly holds: boolean
   readonly reason?: string | undefined
   readonly message?: string | undefined
+  /** Of the spec that it speaks of, if that is not the newest. */
+  readonly generation?: number | undefined
 }
 
 const completed = 'PodCompleted'
@@ -57,15 +60,37 @@ function ready(input: ConditionInput, containers: Verdict): Verdict {
   return { type: 'Ready', holds: true }
 }
 
+/** These are there only while they hold. */
+const resizeTypes = ['PodResizePending', 'PodResizeInProgress']
+
+function resizing({ view: { pendingResize, resizeInProgress }, plan }: ConditionInput): readonly Verdict[] {
+  if (plan.end !== undefined) return []
+  const { generation, error } = resizeInProgress ?? {}
+  const inProgress = { type: 'PodResizeInProgress', holds: true, generation, reason: error === undefined ? undefined : 'Error', message: error }
+  return [
+    ...(pendingResize === undefined ? [] : [{ type: 'PodResizePending', holds: true, ...pendingResize }]),
+    ...(resizeInProgress === undefined ? [] : [inProgress]),
+  ]
+}
+
+function restartingAll({ plan, phase }: ConditionInput): Verdict {
+  const type = 'AllContainersRestarting'
+  if (plan.end !== undefined) return { type, holds: false, reason: phase === 'Succeeded' ? completed : 'PodFailed' }
+  if (plan.restartsAll !== true) return { type, holds: false }
+  return { type, holds: true, reason: 'RestartAllContainersStarted', message: 'container exited with restart policy rule' }
+}
+
 /** The Pod's conditions; transition times move only with the status. */
 export function podConditions(input: ConditionInput): readonly PodCondition[] {
   const { view } = input
   const containers = containersReady(input)
   const verdicts: readonly Verdict[] = [
+    ...resizing(input),
     { type: 'PodReadyToStartContainers', holds: readySandbox(view) !== undefined },
     initialized(input),
     ready(input, containers),
     containers,
+    ...(mayRestartAll(view.pod) ? [restartingAll(input)] : []),
     { type: 'PodScheduled', holds: true },
     // It stays when a new daemon no longer knows of the eviction: as one of another writer.
     ...(view.evicted?.isDisruption === true ? [{ type: 'DisruptionTarget', holds: true, reason: 'TerminationByKubelet', message: view.evicted.message }] : []),
@@ -74,8 +99,10 @@ export function podConditions(input: ConditionInput): readonly PodCondition[] {
   const own = verdicts.map((verdict): PodCondition => {
     const status = verdict.holds ? 'True' : 'False'
     const before = old.find((each) => each.type === verdict.type)
+    const observedGeneration = verdict.generation ?? view.pod.metadata.generation
     return {
       type: verdict.type,
+      ...(observedGeneration === undefined ? {} : { observedGeneration }),
       status,
       ...(verdict.reason === undefined ? {} : { reason: verdict.reason }),
       ...(verdict.message === undefined ? {} : { message: verdict.message }),
@@ -83,5 +110,5 @@ export function podConditions(input: ConditionInput): readonly PodCondition[] {
       lastTransitionTime: before?.status === status ? before.lastTransitionTime : timestamp(view.nowMs),
     }
   })
-  return [...own, ...old.filter((each) => !own.some((mine) => mine.type === each.type))]
+  return [...own, ...old.filter(({ type }) => !resizeTypes.includes(type) && !own.some((mine) => mine.type === type))]
 }

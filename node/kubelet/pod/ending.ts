@@ -83,6 +83,11 @@ export class Ending {
     for (const each of sidecars) await this.endContainer(view, each, kinds.get(each.name))
   }
 
+  /** Ends containers of a Pod that goes on, all at once and without their hooks. Rejects with runtimeError. */
+  async kill(view: PodView, containers: readonly RuntimeContainerStatus[]): Promise<void> {
+    await Promise.all(containers.map((each) => this.endContainer(view, each, undefined, `Stopping container ${each.name}: all containers restart`)))
+  }
+
   #remainingSeconds(): number {
     return Math.max(leastGraceSeconds, Math.ceil((this.#deadlineMs - this.#deps.clock.bootMs()) / 1000))
   }

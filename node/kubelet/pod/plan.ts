@@ -5,7 +5,8 @@ import { ranLong, restartDelayMs } from '../back-off.ts'
 import { containersOf, newestContainer, nothingRuns, readySandbox, specOf } from '../view.ts'
 import type { NamedContainer, PodView, Waiting } from '../view.ts'
 import type { RuntimeContainerStatus } from '../runtime/types.ts'
-import { isMadeOfOther, specImageAnnotation } from '../spec/container-notes.ts'
+import { isMadeOfOther, roundOf, specImageAnnotation } from '../spec/container-notes.ts'
+import { currentRound, restartPolicyOf, restartsAfter, type Round } from './restart-rules.ts'
 
 export type PodAction =
   /** Stop what is left of the sandbox and everything in it. */
@@ -13,7 +14,9 @@ export type PodAction =
   /** End what still runs of a Pod that has come to its end, within its grace period, and then its sandboxes. */
   | { readonly kind: 'endPod'; readonly graceSeconds: number | undefined }
   | { readonly kind: 'createSandbox'; readonly attempt: number }
-  | { readonly kind: 'startContainer'; readonly target: NamedContainer; readonly attempt: number }
+  | { readonly kind: 'startContainer'; readonly target: NamedContainer; readonly attempt: number; readonly round?: number }
+  /** End these containers at once, without their hooks, so that all start anew. */
+  | { readonly kind: 'killContainers'; readonly containers: readonly RuntimeContainerStatus[] }
   /** End one container. With `restarts` it starts again even if it ends with success. */
   | { readonly kind: 'stopContainer'; readonly target: NamedContainer; readonly id: string; readonly restarts: boolean; readonly reason: string; readonly message: string }
 
@@ -32,13 +35,20 @@ export interface PodPlan {
   readonly wakeAtMs: number | undefined
   readonly end: PodEnd | undefined
   readonly initialized: boolean
+  /** A rule has called for all containers to start anew, and none has yet. */
+  readonly restartsAll?: boolean
 }
 
 /** The reason of a Pod that had to end before its time. */
 export const evictedReason = 'Evicted'
 
+const restartingAll: Waiting = { reason: 'RestartingAllContainers', message: 'The container is removed because RestartAllContainers in place' }
+
 class Planner {
   readonly #view: PodView
+  readonly #round: Round
+  /** Newest first, without those of earlier rounds: however they ended, they run again. */
+  readonly #containers: readonly RuntimeContainerStatus[]
   readonly #actions: PodAction[] = []
   readonly #waiting = new Map<string, Waiting>()
   #wakeAtMs: number | undefined
@@ -46,6 +56,9 @@ class Planner {
 
   constructor(view: PodView) {
     this.#view = view
+    this.#round = currentRound(view)
+    const ephemeral = new Set(specOf(view.pod).ephemeralContainers?.map(({ name }) => name))
+    this.#containers = view.containers.filter(({ name, annotations }) => ephemeral.has(name) || roundOf(annotations) === this.#round.number)
   }
 
   plan(): PodPlan {
@@ -63,9 +76,27 @@ class Planner {
     const targets = containersOf(this.#view.pod)
     // Who looks for the reason why a Pod does not get through its init containers cannot wait for them.
     for (const target of targets) if (target.kind === 'ephemeral') this.#keepRunning(target)
-    this.#initialized = this.#initContainers()
+    this.#initialized = this.#beginRound() && this.#initContainers()
     if (this.#initialized) for (const target of targets) if (target.kind === 'app') this.#keepRunning(target)
-    return this.#result(undefined)
+    if (this.#round.number === 0) return this.#result(undefined)
+    // A Pod that has been initialized once does not go back to Pending.
+    this.#initialized ||= this.#view.pod.status?.phase === 'Running'
+    return { ...this.#result(undefined), restartsAll: this.#round.cause !== undefined }
+  }
+
+  /** Whether containers of this round may start: those of earlier ones have ended, and the one that called for it has backed off. */
+  #beginRound(): boolean {
+    const earlier = this.#view.containers.filter((each) => !this.#containers.includes(each))
+    const isOutdated = ({ name }: RuntimeContainerStatus): boolean => this.#newest(name) === undefined && !this.#view.waiting.has(name)
+    for (const { name } of earlier.filter(isOutdated)) this.#waiting.set(name, restartingAll)
+    const running = earlier.filter(({ state }) => state === 'running')
+    if (running.length > 0) this.#actions.push({ kind: 'killContainers', containers: running })
+    const { cause } = this.#round
+    return running.length === 0 && (cause === undefined || this.#hasBackedOff(cause.target, cause.ended))
+  }
+
+  #newest(name: string): RuntimeContainerStatus | undefined {
+    return this.#containers.find((each) => each.name === name)
   }
 
   #result(end: PodEnd | undefined): PodPlan {
@@ -114,20 +145,13 @@ class Planner {
   }
 
   #endedForGood(target: NamedContainer): 'succeeded' | 'failed' | undefined {
-    const newest = newestContainer(this.#view, target.container.name)
+    const newest = this.#newest(target.container.name)
     if (newest === undefined || newest.state !== 'exited' || this.#startsAgain(target, newest)) return undefined
     return newest.exitCode === 0 ? 'succeeded' : 'failed'
   }
 
   #startsAgain(target: NamedContainer, ended: RuntimeContainerStatus): boolean {
-    if (this.#view.restarts.has(ended.id)) return true
-    const policy = specOf(this.#view.pod).restartPolicy ?? 'Always'
-    switch (target.kind) {
-      case 'ephemeral': return false
-      case 'sidecar': return true
-      case 'init': return ended.exitCode !== 0 && policy !== 'Never'
-      case 'app': return policy === 'Always' || (policy === 'OnFailure' && ended.exitCode !== 0)
-    }
+    return this.#view.restarts.has(ended.id) || restartsAfter(this.#view.pod, target, ended.exitCode)
   }
 
   #stopEverything(graceSeconds: number | undefined): void {
@@ -169,7 +193,7 @@ class Planner {
   /** The newest container of that name in the sandbox that runs now; those of older sandboxes are gone for good. */
   #inSandbox(name: string): RuntimeContainerStatus | undefined {
     const sandbox = readySandbox(this.#view)
-    return this.#view.containers.find((each) => each.name === name && each.sandboxId === sandbox?.id)
+    return this.#containers.find((each) => each.name === name && each.sandboxId === sandbox?.id)
   }
 
   /** Starts, restarts or stops a long-running container. True when it has started. */
@@ -178,7 +202,7 @@ class Planner {
     const current = this.#inSandbox(name)
     if (current?.state !== 'running') {
       // An end in an older sandbox counts as well: what has succeeded once does not run again in the next one.
-      const ended = current ?? (target.kind === 'sidecar' ? undefined : newestContainer(this.#view, name))
+      const ended = current ?? (target.kind === 'sidecar' ? undefined : this.#newest(name))
       if (ended?.state === 'exited' && !this.#startsAgain(target, ended)) return false
       this.#start(target, current)
       return false
@@ -188,8 +212,10 @@ class Planner {
     if (madeFrom !== undefined && madeFrom !== target.container.image) {
       this.#stop(target, current.id, true, 'ContainerSpecChanged', `Container ${name} definition changed`)
     } else if (health?.failure !== undefined) {
-      const restarts = target.kind === 'sidecar' || specOf(this.#view.pod).restartPolicy !== 'Never'
+      const restarts = restartPolicyOf(this.#view.pod, target.container) !== 'Never'
       this.#stop(target, current.id, restarts, health.failure.reason, health.failure.message)
+    } else if (this.#view.resizeInProgress?.toRestart.has(current.id) === true) {
+      this.#stop(target, current.id, true, 'ContainerResized', `Container ${name} resize requires restart`)
     }
     return health?.started ?? false
   }
@@ -199,20 +225,25 @@ class Planner {
   }
 
   #start(target: NamedContainer, ended: RuntimeContainerStatus | undefined): void {
+    if (ended?.state === 'exited' && !this.#hasBackedOff(target, ended)) return
+    const newest = newestContainer(this.#view, target.container.name)
+    const round = target.kind === 'ephemeral' ? 0 : this.#round.number
+    this.#actions.push({ kind: 'startContainer', target, attempt: newest === undefined ? 0 : newest.attempt + 1, ...(round === 0 ? {} : { round }) })
+  }
+
+  /** Whether the wait after its end is over; if not, the plan says so. */
+  #hasBackedOff(target: NamedContainer, ended: RuntimeContainerStatus): boolean {
     const { name } = target.container
-    const dueMs = ended?.state === 'exited' ? ended.finishedMs + this.#delayMs(target, ended) : 0
-    if (dueMs > this.#view.nowMs) {
-      this.#waiting.set(name, crashLoop(this.#view, name))
-      this.#wake(dueMs)
-      return
-    }
-    const newest = newestContainer(this.#view, name)
-    this.#actions.push({ kind: 'startContainer', target, attempt: newest === undefined ? 0 : newest.attempt + 1 })
+    const dueMs = ended.finishedMs + this.#delayMs(target, ended)
+    if (dueMs <= this.#view.nowMs) return true
+    this.#waiting.set(name, crashLoop(this.#view, name))
+    this.#wake(dueMs)
+    return false
   }
 
   /** A container that ran long enough starts at once, as does one of another image or size: the crashes are forgotten. */
   #delayMs({ container }: NamedContainer, ended: RuntimeContainerStatus): number {
-    return isMadeOfOther(ended.annotations, container) || ranLong(ended) ? 0 : delayOf(this.#view, container.name)
+    return isMadeOfOther(ended.annotations, this.#view.pod, container) || ranLong(ended) ? 0 : delayOf(this.#view, container.name)
   }
 
   #wake(atMs: number): void {

@@ -4,6 +4,7 @@ import type { Logger } from '../../base/logger.ts'
 import { isRuntimeNotFound, runtimeError } from '../errors.ts'
 import { oneByOne } from '../one-by-one.ts'
 import type { Runtime, RuntimeContainerStatus } from '../runtime/types.ts'
+import type { UserRanges } from '../user-ranges.ts'
 import { identityOf, type PodView } from '../view.ts'
 import type { Volumes } from '../volumes/volumes.ts'
 import { evictedReason, type PodEnd } from './plan.ts'
@@ -14,6 +15,7 @@ export interface RemainsDeps {
   readonly runtime: Pick<Runtime, 'removeSandbox'>
   readonly starter: Pick<Starter, 'removeContainer' | 'removeLogs'>
   readonly volumes: Pick<Volumes, 'free'>
+  readonly userRanges: Pick<UserRanges, 'free'>
   readonly logger: Logger
 }
 
@@ -38,7 +40,9 @@ export class Remains {
    */
   async free(view: PodView, end: PodEnd): Promise<void> {
     const inTheWay = end.reason === evictedReason ? view.containers : []
-    await oneByOne([() => this.#deps.volumes.free(identityOf(view.pod).uid), ...inTheWay.map((each) => () => this.#removeEnded(each))], (step) => step())
+    const { uid } = identityOf(view.pod)
+    const steps = [() => this.#deps.volumes.free(uid), () => this.#deps.userRanges.free(uid), ...inTheWay.map((each) => () => this.#removeEnded(each))]
+    await oneByOne(steps, (step) => step())
   }
 
   async #removeEnded(container: RuntimeContainerStatus): Promise<void> {

@@ -11,7 +11,8 @@ import { messageOf } from '../../base/errors.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
 import type { Container, Pod, Secret } from '../../objects/generated/core-v1.ts'
 import { isOptionalInit } from '../../objects/pods/optional-init.ts'
-import { containerConfigFailed, devicesFailed, isRuntimeNotFound, pluginCallFailed, runtimeError, volumeFailed } from '../errors.ts'
+import { type Lack, lackOf, needsAbilities } from '../abilities.ts'
+import { containerConfigFailed, devicesFailed, isRuntimeNotFound, limitsFailed, nodeUnable, pluginCallFailed, runtimeError, volumeFailed } from '../errors.ts'
 import { keptDeadContainers, postStartMostMs } from '../limits.ts'
 import type { ImageResult, Images } from '../images/images.ts'
 import { credentialsFor } from '../images/credentials.ts'
@@ -20,7 +21,10 @@ import { removeLog } from '../logs/rotation.ts'
 import { readPodObjects, readRuntimeHandler, readServices } from '../objects-reader.ts'
 import type { PodObjects } from '../objects-reader.ts'
 import { runHook } from '../probes/handlers.ts'
-import type { Runtime, RuntimeMount, RuntimeContainerStatus, SandboxConfig } from '../runtime/types.ts'
+import type { PodCgroups } from '../pod-cgroups.ts'
+import type { ContainerConfig, IdMapping, Runtime, RuntimeMount, RuntimeContainerStatus, SandboxConfig } from '../runtime/types.ts'
+import type { UserRanges } from '../user-ranges.ts'
+import { readEnvFiles } from '../volumes/env-files.ts'
 import type { Volumes } from '../volumes/volumes.ts'
 import type { Devices } from '../devices/devices.ts'
 import { lacksProgram } from './passed-over.ts'
@@ -30,8 +34,9 @@ import type { CgroupAbilities } from '../../platform/cgroups.ts'
 import type { SandboxContext } from '../spec/configs.ts'
 import { hostNetworkHostsFile, hostsFile } from '../spec/dns.ts'
 import { environment } from '../spec/environment.ts'
+import { imageMounts, volumeImages, type WantedImage } from '../spec/image-volumes.ts'
 import { wantsRecursion } from '../spec/recursive-mounts.ts'
-import { containerResources, oomScore } from '../spec/resources.ts'
+import { containerResources, oomScore, withPodLimits } from '../spec/resources.ts'
 import { identityOf, newestContainer, specOf } from '../view.ts'
 import type { NamedContainer, PodView, Waiting } from '../view.ts'
 
@@ -40,6 +45,7 @@ export interface MachineContext {
   readonly hostAddresses: readonly string[]
   readonly allocatable: { readonly [name: string]: string }
   readonly memoryBytes: number
+  readonly kernel: string
   readonly clusterDomain: string
   readonly clusterDns: readonly string[]
   /** What Pods are told of the machine's resolver, now. */
@@ -56,6 +62,8 @@ export interface StarterDeps {
   readonly images: Images
   readonly volumes: Volumes
   readonly devices: Pick<Devices, 'fit'>
+  readonly podCgroups: Pick<PodCgroups, 'bound'>
+  readonly userRanges: Pick<UserRanges, 'of'>
   readonly transport: Transport
   readonly recorder: EventRecorder
   readonly clock: Clock
@@ -96,6 +104,13 @@ const noDeviceNames = 'the device plugin names devices by the Container Device I
 
 type StartAction = Extract<PodAction, { readonly kind: 'startContainer' }>
 
+type PresentImage = Extract<ImageResult, { readonly ok: true }>
+
+/** The image of a container, and the ids of those that it mounts, by the names of their volumes. */
+interface ImagesOfContainer extends PresentImage {
+  readonly mounted: ReadonlyMap<string, string>
+}
+
 export class Starter {
   readonly #deps: StarterDeps
 
@@ -116,11 +131,31 @@ export class Starter {
       machine: await machine.resolver(specOf(pod).hostNetwork === true),
       logDirectory: this.logFolder(pod),
       cgroupParent: await machine.cgroupParent(pod),
+      users: await this.#users(pod),
     })
   }
 
-  /** Makes the sandbox. Rejects with runtimeError. */
+  async #users(pod: Pod): Promise<IdMapping | undefined> {
+    return specOf(pod).hostUsers === false ? this.#deps.userRanges.of(identityOf(pod).uid) : undefined
+  }
+
+  /** What the Pod needs and this machine lacks. The runtime is asked each time: it may have been replaced. Rejects with runtimeError. */
+  async lack(pod: Pod): Promise<Lack | undefined> {
+    if (!needsAbilities(pod)) return undefined
+    const { runtime, transport } = this.#deps
+    const { kernel, cgroups } = this.#deps.machine()
+    const [version, health, handler] = await Promise.all([runtime.version(), runtime.status(), readRuntimeHandler(transport, pod)])
+    return lackOf(pod, handler, { ...health, runtime: version, kernel, rootless: cgroups === undefined })
+  }
+
+  async #checkAbilities(pod: Pod): Promise<void> {
+    const lack = await this.lack(pod)
+    if (lack !== undefined) throw nodeUnable.make({ reason: lack.message })
+  }
+
+  /** Makes the sandbox. Rejects with runtimeError or nodeUnable. */
   async createSandbox(pod: Pod, attempt: number): Promise<void> {
+    await this.#checkAbilities(pod)
     await mkdir(this.logFolder(pod), { recursive: true })
     await this.#deps.runtime.runSandbox(await this.sandboxConfig(pod, attempt), await readRuntimeHandler(this.#deps.transport, pod))
   }
@@ -153,10 +188,12 @@ export class Starter {
     try {
       const unprotected = await this.#admit(view)
       if (unprotected !== undefined) return unprotected
+      await this.#checkAbilities(view.pod)
+      await this.#bound(view)
       await this.#clear(view, action)
       const objects = await readPodObjects(this.#deps.transport, view.pod)
       const paths = await this.setUpVolumes(view, objects, signal)
-      const image = await unlessAborted(this.#image(view.pod, container, objects), signal)
+      const image = await unlessAborted(this.#images(view.pod, container, objects), signal)
       if (image === undefined) return interrupted
       if (!image.ok) {
         // Soon after a failed pull the answer is ImagePullBackOff, which tells people that it is being tried again.
@@ -171,6 +208,12 @@ export class Starter {
       // Of a Pod that is being deleted there is no volume to complain about, nor a device.
       return signal.aborted && (volumeFailed.is(error) || hasNoDevices(error)) ? interrupted : this.#failure(view.pod, container, error)
     }
+  }
+
+  /** Has the limits of the whole Pod in force. In the middle of a resize the resizer lowers them, when all containers fit. */
+  async #bound({ pod, resizeInProgress }: PodView): Promise<void> {
+    const { cgroups } = this.#deps.machine()
+    if (cgroups !== undefined) await this.#deps.podCgroups.bound(pod, cgroups, resizeInProgress === undefined ? 'exactly' : 'atLeast')
   }
 
   /** Has network policies in force for the Pod's addresses; answers why it must wait when they are not. */
@@ -239,12 +282,24 @@ export class Starter {
     await rm(this.logFolder(pod), { recursive: true, force: true })
   }
 
-  async #image(pod: Pod, container: Container, objects: PodObjects): ReturnType<Images['ensure']> {
+  /** All images that the container needs, or why the first that is missing cannot be had. */
+  async #images(pod: Pod, container: Container, objects: PodObjects): Promise<ImagesOfContainer | Exclude<ImageResult, PresentImage>> {
+    const mounted = new Map<string, string>()
+    for (const [volume, wanted] of volumeImages(pod, container)) {
+      const result = await this.#image(pod, container, wanted, objects)
+      if (!result.ok) return { ...result, message: `image "${wanted.image}" of volume "${volume}": ${result.message}` }
+      mounted.set(volume, result.image.id)
+    }
+    const own = await this.#image(pod, container, container, objects)
+    return own.ok ? { ...own, mounted } : own
+  }
+
+  async #image(pod: Pod, container: Container, wanted: WantedImage, objects: PodObjects): Promise<ImageResult> {
     const secrets = (specOf(pod).imagePullSecrets ?? []).map((each) => objects.secret(each.name ?? '')).filter((each): each is Secret => each !== undefined)
     const own = await this.#deps.nodeCredentials()
-    const name = container.image ?? ''
+    const name = wanted.image ?? ''
     const startedMs = this.#deps.clock.bootMs()
-    const result = await this.#deps.images.ensure(identityOf(pod).uid, container, credentialsFor(name, [...secrets, ...own]), () => this.#event(pod, container, 'Normal', 'Pulling', `Pulling image "${name}"`))
+    const result = await this.#deps.images.ensure(identityOf(pod).uid, wanted, credentialsFor(name, [...secrets, ...own]), () => this.#event(pod, container, 'Normal', 'Pulling', `Pulling image "${name}"`))
     if (!result.ok) {
       const [type, reason, message] = pullEvent(name, result)
       this.#event(pod, container, type, reason, message)
@@ -256,7 +311,7 @@ export class Starter {
     return result
   }
 
-  async #config(view: PodView, action: StartAction, objects: PodObjects, paths: ReadonlyMap<string, string>, image: Extract<Awaited<ReturnType<Images['ensure']>>, { readonly ok: true }>, signal: AbortSignal): Promise<ReturnType<typeof containerConfig>> {
+  async #config(view: PodView, action: StartAction, objects: PodObjects, paths: ReadonlyMap<string, string>, image: ImagesOfContainer, signal: AbortSignal): Promise<ContainerConfig> {
     const { pod } = view
     const { container } = action.target
     const machine = this.#deps.machine()
@@ -265,6 +320,7 @@ export class Starter {
     const ownVariables = environment(pod, container, {
       configMap: (name) => objects.configMap(name),
       secret: (name) => objects.secret(name),
+      file: await readEnvFiles(container, paths),
       services: await readServices(this.#deps.transport, pod),
       podAddresses: specOf(pod).hostNetwork === true ? machine.hostAddresses : view.addresses,
       hostAddresses: machine.hostAddresses,
@@ -275,9 +331,11 @@ export class Starter {
     if (binary.length > 0) this.#event(pod, container, 'Warning', 'InvalidEnvironmentVariableValues', `The values of ${binary.join(', ')} are not UTF-8, and most container runtimes replace such bytes: mount the Secret as a volume`)
     const named = new Map(variables.map((each) => [each.key, each.value]))
     const own = await this.#ownMounts(view, container, action.attempt)
-    const mounts = await this.#deps.volumes.mounts(pod, container, paths, named, await this.#canRecurse(pod, container))
+    const ofVolumes = await this.#deps.volumes.mounts(pod, container, paths, named, await this.#canRecurse(pod, container))
+    const mounts = [...ofVolumes, ...imageMounts(container, image.mounted, named)]
     const taken = new Set(mounts.map((each) => each.containerPath))
-    const resources = machine.cgroups === undefined ? undefined : { ...containerResources(container, machine.cgroups), oomScoreAdj: oomScore(pod, container, machine.memoryBytes) }
+    const size = { resources: withPodLimits(container.resources, specOf(pod).resources) }
+    const resources = machine.cgroups === undefined ? undefined : { ...containerResources(size, machine.cgroups), oomScoreAdj: oomScore(pod, container, machine.memoryBytes) }
     return containerConfig(pod, container, {
       attempt: action.attempt,
       image: image.image,
@@ -289,6 +347,8 @@ export class Starter {
       resources,
       terminationFile: own.terminationFile,
       joinedId: this.#joined(view, action.target),
+      users: await this.#users(pod),
+      round: action.round,
     })
   }
 
@@ -325,7 +385,7 @@ export class Starter {
   }
 
   #failure(pod: Pod, container: Container, error: unknown): StartFailure {
-    if (containerConfigFailed.is(error) || hasNoDevices(error)) {
+    if (containerConfigFailed.is(error) || nodeUnable.is(error) || limitsFailed.is(error) || hasNoDevices(error)) {
       this.#event(pod, container, 'Warning', 'Failed', `Error: ${error.message}`)
       return { waiting: { reason: 'CreateContainerConfigError', message: error.message }, retryAtMs: undefined }
     }

@@ -3,9 +3,11 @@
 import { timestamp } from '../../base/clock.ts'
 import type { ContainerState, ContainerStateTerminated, ContainerStatus, Pod, PodStatus } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
+import { containerSizeStatus, podSizeStatus } from '../resize/status.ts'
 import type { RuntimeContainerStatus } from '../runtime/types.ts'
 import { podConditions } from './conditions.ts'
 import type { PodPlan } from './plan.ts'
+import { isFinalEnd } from './restart-rules.ts'
 import { mountStatuses } from '../spec/recursive-mounts.ts'
 import { qosClass } from '../spec/resources.ts'
 import { containersOf, newestContainer, nothingRuns, specOf } from '../view.ts'
@@ -45,10 +47,21 @@ function stateOf(view: PodView, context: StatusContext, target: NamedContainer, 
   const creating = hasInit && !context.plan.initialized ? 'PodInitializing' : 'ContainerCreating'
   if (newest?.state === 'running') return { running: { startedAt: timestamp(newest.startedMs) } }
   if (waiting !== undefined && context.plan.end === undefined) return { waiting: { reason: waiting.reason === 'ContainerCreating' ? creating : waiting.reason, ...(waiting.message === '' ? {} : { message: waiting.message }) } }
+  // An end that the kubelet has caused in order to start the container again must not be taken for its last.
+  const isBetweenRuns = newest?.state === 'exited' && view.restarts.has(newest.id) && isFinalEnd(view.pod, target, newest.exitCode)
+  if (isBetweenRuns && context.plan.end === undefined) return { waiting: { reason: creating } }
   if (newest?.state === 'exited') return { terminated: terminatedState(newest, context.messages.get(newest.id)) }
   const message = view.waiting.get('')?.message
   return { waiting: { reason: creating, ...(message === undefined ? {} : { message }) } }
 }
+
+function userOf(container: RuntimeContainerStatus | undefined): Pick<ContainerStatus, 'user'> {
+  if (container?.user === undefined) return {}
+  const { uid, gid, supplementalGroups } = container.user
+  return { user: { linux: { uid, gid, ...(supplementalGroups.length === 0 ? {} : { supplementalGroups }) } } }
+}
+
+const observed = ({ metadata: { generation } }: Pod): Pick<PodStatus, 'observedGeneration'> => (generation === undefined ? {} : { observedGeneration: generation })
 
 function statusOf(view: PodView, context: StatusContext, target: NamedContainer, old: ContainerStatus | undefined): ContainerStatus {
   const { container } = target
@@ -56,6 +69,9 @@ function statusOf(view: PodView, context: StatusContext, target: NamedContainer,
   // The containers of an ended Pod may be removed for the room that they take; how they ended stays known.
   if (newest === undefined && context.plan.end !== undefined && old?.state?.terminated !== undefined) return old
   const state = stateOf(view, context, target, newest)
+  // An init container runs again in a new sandbox, whatever the policy; the rest of the status must get through meanwhile.
+  const told = old?.state?.terminated
+  if (old !== undefined && told !== undefined && state.terminated === undefined && isFinalEnd(view.pod, target, told.exitCode)) return old
   const previous = view.containers.filter((each) => each.name === container.name && each.state === 'exited')
   const last = state.terminated === undefined ? previous[0] : previous[1]
   const health = newest === undefined ? undefined : view.health.get(newest.id)
@@ -74,6 +90,8 @@ function statusOf(view: PodView, context: StatusContext, target: NamedContainer,
     ...(newest === undefined ? {} : { containerID: `containerd://${newest.id}` }),
     started: target.kind === 'init' ? false : running && (health?.started ?? false),
     ...(mounts.length === 0 ? {} : { volumeMounts: mounts }),
+    ...(target.kind === 'ephemeral' ? {} : containerSizeStatus(view, container)),
+    ...userOf(newest),
   }
 }
 
@@ -98,7 +116,7 @@ function addressesOf(view: PodView, context: StatusContext): readonly string[] {
 /** Of what this node has refused there is nothing to tell but the end, also after a restart of the daemon. */
 function refusedStatus({ pod, nowMs }: PodView, { plan }: StatusContext): PodStatus {
   const { phase = 'Failed', reason, message } = { ...pod.status, ...plan.end }
-  return { ...pod.status, phase, reason, message, startTime: pod.status?.startTime ?? timestamp(nowMs), qosClass: pod.status?.qosClass ?? qosClass(pod) }
+  return { ...pod.status, ...observed(pod), phase, reason, message, startTime: pod.status?.startTime ?? timestamp(nowMs), qosClass: pod.status?.qosClass ?? qosClass(pod) }
 }
 
 /** The whole status; what did not change keeps its transition times. */
@@ -118,6 +136,7 @@ export function podStatus(view: PodView, context: StatusContext): PodStatus {
   const reason = context.plan.end?.reason ?? pod.status?.reason
   const message = context.plan.end?.message ?? pod.status?.message
   return {
+    ...observed(pod),
     phase,
     conditions: podConditions({ view, plan: context.plan, phase: context.plan.end?.phase ?? phase, containerStatuses, initContainerStatuses }),
     ...(reason === undefined ? {} : { reason }),
@@ -126,14 +145,15 @@ export function podStatus(view: PodView, context: StatusContext): PodStatus {
     ...(first(podIPs) === undefined ? {} : { podIP: first(podIPs)?.ip, podIPs }),
     startTime: pod.status?.startTime ?? timestamp(view.nowMs),
     qosClass: pod.status?.qosClass ?? qosClass(pod),
+    ...podSizeStatus(view),
     containerStatuses,
     ...(initContainerStatuses.length === 0 ? {} : { initContainerStatuses }),
     ...(ephemeral.length === 0 ? {} : { ephemeralContainerStatuses: ephemeral }),
   }
 }
 
-/** Whether two statuses say the same. The API shows a time that is not set as null. */
-export const sameStatus = (left: Pod['status'], right: Pod['status']): boolean => stable(left) === stable(right)
+/** Whether the stored status says all that the kubelet's does; others write fields too. The API shows a time that is not set as null. */
+export const sameStatus = (own: Pod['status'], stored: Pod['status']): boolean => stable({ ...stored, ...own }) === stable(stored)
 
 function stable(value: unknown): string {
   return JSON.stringify(value, (_, each: unknown) =>

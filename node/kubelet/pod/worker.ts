@@ -14,12 +14,13 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal, podCondition } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { failureCode } from '../../platform/failures.ts'
-import { runtimeError, volumeFailed } from '../errors.ts'
+import { nodeUnable, runtimeError, volumeFailed } from '../errors.ts'
 import { resyncMs, syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
 import { evictions } from '../metrics.ts'
 import { probeAttempt } from '../probes/handlers.ts'
 import { probedContainers } from '../probes/probed.ts'
 import { Prober } from '../probes/prober.ts'
+import { Resizer, type ResizerDeps } from '../resize/resizer.ts'
 import type { UniqueGuard } from '../unique/guard.ts'
 import type { Volumes } from '../volumes/volumes.ts'
 import type { Devices } from '../devices/devices.ts'
@@ -33,7 +34,7 @@ import { Observer } from './observe.ts'
 import { passedOver } from './passed-over.ts'
 import { evictedReason, heldPlan, planPod } from './plan.ts'
 import type { PodAction, PodPlan } from './plan.ts'
-import { Remains } from './remains.ts'
+import { Remains, type RemainsDeps } from './remains.ts'
 import type { Starter } from './starter.ts'
 import { StatusWriter } from './status-writer.ts'
 import { podStatus } from './status.ts'
@@ -42,7 +43,7 @@ import { PodTimes } from './times.ts'
 import { identityOf, newestContainer, readySandbox, runtimeSummary, specOf } from '../view.ts'
 import type { Eviction, PodView } from '../view.ts'
 
-export interface WorkerDeps extends EndingDeps {
+export interface WorkerDeps extends EndingDeps, Omit<ResizerDeps, keyof EndingDeps | 'onResized'>, Pick<RemainsDeps, 'userRanges'> {
   readonly client: Client
   readonly clock: Clock
   readonly logger: Logger
@@ -73,6 +74,7 @@ export class PodWorker {
   readonly #attempts: Attempts
   readonly #times: PodTimes
   readonly #remains: Remains
+  readonly #resizer: Resizer
   readonly #crashes = new Crashes()
   readonly #messages = new Map<string, string>()
   readonly #restarts = new Set<string>()
@@ -104,6 +106,7 @@ export class PodWorker {
     this.#attempts = new Attempts(deps.clock)
     this.#times = new PodTimes(deps, pod)
     this.#remains = new Remains(deps)
+    this.#resizer = new Resizer({ ...deps, onResized: () => { this.#refreshedMs = -Infinity } })
     this.#refreshedMs = deps.clock.bootMs()
     this.#observer = new Observer(deps.runtime, identityOf(pod).uid)
     this.#status = new StatusWriter({ ...deps, onPod: (newer) => this.update(newer) }, pod)
@@ -253,7 +256,7 @@ export class PodWorker {
       this.#wakeIn(Math.min(resyncMs, waitMs))
       return
     }
-    const view = refused === undefined ? found : { ...found, refused }
+    const view = refused === undefined ? await this.#resizer.reconcile(found) : { ...found, refused }
     const plan = held === undefined ? planPod(view) : heldPlan(view, held)
     this.#report(view, plan)
     const acted = await this.#act(view, plan)
@@ -269,7 +272,7 @@ export class PodWorker {
     }
     await this.#remains.removeOldSandboxes(view)
     await this.#refreshVolumes(view, plan)
-    const dueMs = this.#attempts.retriesOf(plan).map((atMs) => atMs - this.#deps.clock.bootMs())
+    const dueMs = [...this.#attempts.retriesOf(plan), this.#resizer.retryAtMs ?? Infinity].map((atMs) => atMs - this.#deps.clock.bootMs())
     if (plan.wakeAtMs !== undefined) dueMs.push(plan.wakeAtMs - this.#deps.clock.wallMs())
     this.#wakeIn(Math.min(resyncMs, ...dueMs))
   }
@@ -296,7 +299,8 @@ export class PodWorker {
   #reportHealth(): void {
     if (this.#running === undefined || this.#reported === undefined) return
     const { view, plan } = this.#reported
-    this.#report({ ...view, pod: this.#pod, health: this.#prober.health(), nowMs: this.#deps.clock.wallMs() }, plan)
+    // A newer spec is reported by the pass that has looked at it.
+    this.#report({ ...view, pod: { ...view.pod, status: this.#pod.status }, health: this.#prober.health(), nowMs: this.#deps.clock.wallMs() }, plan)
   }
 
   #report(view: PodView, plan: PodPlan): void {
@@ -332,6 +336,9 @@ export class PodWorker {
         return true
       case 'createSandbox':
         return this.#createSandbox(view, plan, action.attempt)
+      case 'killContainers':
+        await this.#endWithin(0, (ending) => ending.kill(view, action.containers))
+        return true
       case 'stopContainer':
         await this.#stopContainer(view, action)
         return true
@@ -380,7 +387,7 @@ export class PodWorker {
       return true
     } catch (error) {
       // Folders may fail as well: on a full disk, or for a Pod whose name is too long for one.
-      const reason = runtimeError.is(error) ? error.details.reason : failureCode(error)
+      const reason = runtimeError.is(error) || nodeUnable.is(error) ? error.details.reason : failureCode(error)
       if (reason === undefined) throw error
       const message = `Failed to create pod sandbox: ${reason}`
       this.#deps.recorder.event(referenceTo(pods, this.#pod), 'Warning', 'FailedCreatePodSandBox', message)
@@ -401,7 +408,7 @@ export class PodWorker {
       return true
     }
     this.#attempts.failed(name, failure.waiting, failure.retryAtMs)
-    const after = await this.#look()
+    const after = { ...view, ...await this.#look(), pod: view.pod }
     const made = newestContainer(after, name)
     // One that could not start has ended, like one that crashes: what follows from that is planned anew.
     if (made?.state === 'exited' && made.attempt === action.attempt) return true
@@ -430,7 +437,7 @@ export class PodWorker {
     this.#prober.endLiveness()
     await this.#ending.endContainers(before)
     this.#prober.stop()
-    const view = withoutNetwork(await this.#look())
+    const view = withoutNetwork({ ...await this.#look(), pod: this.#deps.allocations.allocatedPod(this.#pod) })
     if (!this.#gone) {
       const plan = planPod(view)
       this.#report(view, { ...plan, end: plan.end ?? endOf(view) })

@@ -6,7 +6,8 @@ import { criCallTimeoutMs } from '../limits.ts'
 import { readDefinitions, RpcClient } from '../rpc.ts'
 import type { Call, CallRecorder } from '../rpc.ts'
 import { bytesOfText } from './byte-text.ts'
-import type { CgroupDriver, ContainerConfig, ContainerCount, Labels, Runtime, RuntimeContainer, RuntimeContainerStatus, RuntimeHandler, RuntimeImage, Sandbox } from './types.ts'
+import { mountedImagesAnnotation } from './types.ts'
+import type { CgroupDriver, ContainerConfig, ContainerCount, Labels, ProcessUser, Runtime, RuntimeContainer, RuntimeContainerStatus, RuntimeHandler, RuntimeImage, Sandbox } from './types.ts'
 
 interface SandboxMessage {
   readonly id: string
@@ -36,6 +37,7 @@ interface ContainerStatusMessage extends ContainerMessage {
   readonly reason: string
   readonly message: string
   readonly logPath: string
+  readonly user: { readonly linux: ProcessUser | null } | null
 }
 
 interface ImageMessage {
@@ -50,6 +52,7 @@ interface ImageMessage {
 interface StatusMessage {
   readonly status: { readonly conditions: readonly { readonly type: string; readonly status: boolean; readonly message: string }[] }
   readonly runtimeHandlers: readonly { readonly name: string; readonly features: RuntimeHandler['features'] | null }[]
+  readonly features: { readonly supplementalGroupsPolicy: boolean } | null
 }
 
 const nanosPerMs = 1_000_000
@@ -162,7 +165,7 @@ function sandboxCalls(call: Call): Pick<Runtime, 'knowsDeviceNames' | 'version' 
       const message = answer.status.conditions.filter((each) => !each.status).map((each) => each.message).join('; ')
       // containerd names them in another order each time.
       const handlers = answer.runtimeHandlers.toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(({ name, features }) => ({ name, features: features ?? { recursiveReadOnlyMounts: false, userNamespaces: false } }))
-      return { runtimeReady: of('RuntimeReady'), networkReady: of('NetworkReady'), message, handlers }
+      return { runtimeReady: of('RuntimeReady'), networkReady: of('NetworkReady'), message, handlers, hasGroupsPolicy: answer.features?.supplementalGroupsPolicy === true }
     },
     listSandboxes: async (podUid) => (await call<{ items: readonly SandboxMessage[] }>('ListPodSandbox', podFilter(podUid))).items.map(toSandbox),
     sandboxAddresses: async (id) => {
@@ -184,12 +187,13 @@ function sandboxCalls(call: Call): Pick<Runtime, 'knowsDeviceNames' | 'version' 
 const withBytes = (config: ContainerConfig): Omit<ContainerConfig, 'envs'> & { readonly envs: readonly { readonly key: string; readonly value: Uint8Array }[] } =>
   ({ ...config, envs: config.envs.map(({ key, value }) => ({ key, value: bytesOfText(value) })) })
 
-function containerCalls(call: Call): Pick<Runtime, 'listContainers' | 'usedImages' | 'containerStatus' | 'createContainer' | 'startContainer' | 'stopContainer' | 'removeContainer' | 'reopenLog'> {
+function containerCalls(call: Call): Pick<Runtime, 'listContainers' | 'usedImages' | 'containerStatus' | 'createContainer' | 'startContainer' | 'updateContainer' | 'stopContainer' | 'removeContainer' | 'reopenLog'> {
   return {
     listContainers: async (podUid) => (await call<{ containers: readonly ContainerMessage[] }>('ListContainers', podFilter(podUid))).containers.map(toContainer),
     usedImages: async () => {
       const { containers } = await call<{ containers: readonly ContainerMessage[] }>('ListContainers', {})
-      return new Set(containers.flatMap((each) => [each.imageRef, each.image?.image ?? '']))
+      const mounted = containers.flatMap(({ annotations }) => annotations[mountedImagesAnnotation]?.split(' ') ?? [])
+      return new Set([...containers.flatMap((each) => [each.imageRef, each.image?.image ?? '']), ...mounted])
     },
     containerStatus: async (id) => {
       const { status } = await call<{ status: ContainerStatusMessage }>('ContainerStatus', { id })
@@ -201,6 +205,7 @@ function containerCalls(call: Call): Pick<Runtime, 'listContainers' | 'usedImage
         reason: status.reason,
         message: status.message,
         logPath: status.logPath,
+        user: status.user?.linux ?? undefined,
       }
       return full
     },
@@ -208,6 +213,9 @@ function containerCalls(call: Call): Pick<Runtime, 'listContainers' | 'usedImage
       (await call<{ containerId: string }>('CreateContainer', { podSandboxId: sandboxId, config: owned(withBytes(config)), sandboxConfig: owned(sandbox) })).containerId,
     startContainer: async (id) => {
       await call('StartContainer', { id })
+    },
+    updateContainer: async (id, resources) => {
+      await call('UpdateContainerResources', { containerId: id, linux: resources })
     },
     stopContainer: async (id, graceSeconds) => {
       await call('StopContainer', { containerId: id, timeout: graceSeconds }, graceSeconds * 1000 + criCallTimeoutMs)

@@ -6,11 +6,20 @@ export type Labels = { readonly [key: string]: string }
 
 export type NamespaceMode = 'POD' | 'CONTAINER' | 'NODE' | 'TARGET'
 
+/** A range of ids of users or groups in a container, and where it begins on the machine. */
+export interface IdMapping {
+  readonly hostId: number
+  readonly containerId: number
+  readonly length: number
+}
+
 export interface NamespaceOption {
   readonly network: NamespaceMode
   readonly pid: NamespaceMode
   readonly ipc: NamespaceMode
   readonly targetId?: string
+  /** Without it users are those of the machine. */
+  readonly usernsOptions?: { readonly mode: 'POD'; readonly uids: readonly IdMapping[]; readonly gids: readonly IdMapping[] }
 }
 
 export interface SecurityProfile {
@@ -47,6 +56,7 @@ export interface SandboxConfig {
       readonly runAsUser?: Int64Value
       readonly runAsGroup?: Int64Value
       readonly supplementalGroups?: readonly number[]
+      readonly supplementalGroupsPolicy?: 'Strict'
       readonly privileged?: boolean
       readonly seccomp?: SecurityProfile
     }
@@ -60,6 +70,12 @@ export interface RuntimeMount {
   readonly propagation: 'PROPAGATION_PRIVATE' | 'PROPAGATION_HOST_TO_CONTAINER' | 'PROPAGATION_BIDIRECTIONAL'
   /** What is mounted below is read-only as well. */
   readonly recursiveReadOnly?: boolean
+  /** In a user namespace: files have the same owners in the container as on the machine. */
+  readonly uidMappings?: readonly IdMapping[]
+  readonly gidMappings?: readonly IdMapping[]
+  /** What is mounted in place of a path of the machine, and which folder of it. */
+  readonly image?: { readonly image: string }
+  readonly imageSubPath?: string
 }
 
 /** One of the ways in which the runtime runs containers, and what it can do. The default one has no name. */
@@ -75,6 +91,8 @@ export interface RuntimeHealth {
   readonly message: string
   /** Empty where the runtime does not tell. */
   readonly handlers: readonly RuntimeHandler[]
+  /** Whether it honours `supplementalGroupsPolicy`, and tells as whom containers run. */
+  readonly hasGroupsPolicy: boolean
 }
 
 /** Control group settings: shares and quota in the units of the kernel's cpu controller (microseconds). */
@@ -128,6 +146,8 @@ export interface ContainerConfig {
       readonly runAsGroup?: Int64Value
       readonly readonlyRootfs: boolean
       readonly supplementalGroups: readonly number[]
+      /** Without it the groups that the image gives its user are added. */
+      readonly supplementalGroupsPolicy?: 'Strict'
       readonly noNewPrivs: boolean
       readonly maskedPaths: readonly string[]
       readonly readonlyPaths: readonly string[]
@@ -173,7 +193,19 @@ export interface RuntimeContainerStatus extends RuntimeContainer {
   readonly reason: string
   readonly message: string
   readonly logPath: string
+  /** As whom its first process began; undefined where the runtime does not tell. */
+  readonly user?: ProcessUser | undefined
 }
+
+/** The ids of a process. */
+export interface ProcessUser {
+  readonly uid: number
+  readonly gid: number
+  readonly supplementalGroups: readonly number[]
+}
+
+/** On a container that mounts images: their ids, with spaces between them. */
+export const mountedImagesAnnotation = 'shoal.dev/mounted-images'
 
 export interface RuntimeImage {
   readonly id: string
@@ -241,6 +273,8 @@ export interface Runtime {
   containerStatus(id: string): Promise<RuntimeContainerStatus>
   createContainer(sandboxId: string, config: ContainerConfig, sandbox: SandboxConfig): Promise<string>
   startContainer(id: string): Promise<void>
+  /** Changes the control group of a container that runs. */
+  updateContainer(id: string, resources: ContainerResources): Promise<void>
   /** Sends the stop signal, waits up to `graceSeconds`, then kills. Resolves when the container has ended. */
   stopContainer(id: string, graceSeconds: number): Promise<void>
   removeContainer(id: string): Promise<void>
@@ -259,7 +293,7 @@ export interface Runtime {
   portForwardUrl(sandboxId: string, ports: readonly number[]): Promise<string>
   listImages(): Promise<readonly RuntimeImage[]>
   imageStatus(image: string): Promise<RuntimeImage | undefined>
-  /** Ids and names of the images that containers were made from, those of other kubelets on this runtime too. */
+  /** Ids and names of the images that containers were made from or mount, those of other kubelets on this runtime too. */
   usedImages(): Promise<ReadonlySet<string>>
   /** Answers the reference under which containers are made from it. It takes as long as it takes; the signal ends it. */
   pullImage(image: string, credentials?: ImageCredentials, signal?: AbortSignal): Promise<string>

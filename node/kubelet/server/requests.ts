@@ -5,7 +5,8 @@ import type { ExecStreams } from '../runtime/types.ts'
 type PlainKind = 'healthz' | 'metrics' | 'containerMetrics' | 'healthMetrics' | 'probeMetrics' | 'resourceMetrics' | 'pods' | 'statsSummary' | 'statsPast'
 
 export type KubeletRequest =
-  | { readonly kind: PlainKind }
+  /** A brief summary has only what was measured already: the use of processor and memory. */
+  | { readonly kind: PlainKind; readonly isBrief?: true }
   | { readonly kind: 'containerLogs'; readonly namespace: string; readonly pod: string; readonly container: string; readonly previous: boolean; readonly options: LogOptions }
   | { readonly kind: 'exec'; readonly namespace: string; readonly pod: string; readonly container: string; readonly command: readonly string[]; readonly streams: ExecStreams }
   | { readonly kind: 'attach'; readonly namespace: string; readonly pod: string; readonly container: string; readonly streams: ExecStreams }
@@ -68,6 +69,7 @@ export function parseRequest(url: string, nowMs: number): KubeletRequest | undef
   const [first, ...rest] = partsOf(pathname)
   const [namespace, pod, container] = rest
   const plain = plainPaths.get(pathname)
+  if (plain === 'statsSummary' && isTrue(query.get('only_cpu_and_memory'))) return { kind: plain, isBrief: true }
   if (plain !== undefined) return { kind: plain }
   if (pathname === '/shoal/endpoint-out') return { kind: 'endpointOut', address: query.get('ip') ?? '' }
   if (pathname === '/shoal/images') return { kind: 'loadImage' }

@@ -27,7 +27,7 @@ import { readLog } from '../logs/reader.ts'
 import type { Runtime } from '../runtime/types.ts'
 import type { PastUse } from '../stats/past.ts'
 import { resourceMetricsText, summaryOf } from '../stats/summary.ts'
-import type { MachineStats, VolumeStats } from '../stats/summary.ts'
+import type { MachinePressures, MachineStats, VolumeStats } from '../stats/summary.ts'
 import type { KubeletOptions, ServerCertificates } from '../types.ts'
 import type { VolumeContents } from '../volumes/contents.ts'
 import { isMachine } from './access.ts'
@@ -56,6 +56,7 @@ export interface ServerDeps {
   readonly volumes: Pick<VolumeContents, 'archive' | 'replace'>
   readonly stats: () => MachineStats
   readonly volumeStats?: () => Promise<readonly VolumeStats[]>
+  readonly pressures?: () => Promise<MachinePressures>
   /** What was used in the last hour. */
   readonly pastUse: () => PastUse
   /** What is looked up for /metrics/cadvisor, /metrics/probes and /metrics/slis. */
@@ -179,7 +180,7 @@ export class KubeletServer {
         json({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items: this.#deps.pods() })
         return
       case 'statsSummary':
-        json(summaryOf(this.#deps.stats(), await this.#deps.volumeStats?.()))
+        json(asked.isBrief === true ? summaryOf(this.#deps.stats()) : summaryOf(this.#deps.stats(), await this.#deps.volumeStats?.(), await this.#deps.pressures?.()))
         return
       case 'statsPast':
         json(this.#deps.pastUse())

@@ -1,9 +1,9 @@
 // From a Pod to the runtime's configurations of its sandbox and containers. Labels and annotations are the ones that every
 // kubelet writes (io.kubernetes.*), so that tools, and this daemon after a restart, recognise what runs. Pure.
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
-import type { ContainerConfig, ContainerResources, Labels, RuntimeDevice, RuntimeImage, RuntimeMount, SandboxConfig } from '../runtime/types.ts'
+import type { ContainerConfig, ContainerResources, IdMapping, Labels, RuntimeDevice, RuntimeImage, RuntimeMount, SandboxConfig } from '../runtime/types.ts'
 import type { DeviceParts } from '../devices/fitting-out.ts'
-import { specNotes } from './container-notes.ts'
+import { mountedImagesNote, roundNote, specNotes } from './container-notes.ts'
 import { podHostname, resolverConfig } from './dns.ts'
 import type { DnsContext } from './dns.ts'
 import { expand } from './expansion.ts'
@@ -25,6 +25,8 @@ export interface SandboxContext extends DnsContext {
   readonly logDirectory: string
   /** The control group under which Pods lie; undefined without control groups. */
   readonly cgroupParent: string | undefined
+  /** The ids of a Pod that has a user namespace. */
+  readonly users?: IdMapping | undefined
 }
 
 /** The folder of a Pod's logs under the log directory, as every kubelet names it. */
@@ -56,7 +58,7 @@ export function sandboxConfig(pod: Pod, attempt: number, context: SandboxContext
     linux: {
       ...(context.cgroupParent === undefined ? {} : { cgroupParent: context.cgroupParent }),
       sysctls,
-      securityContext: sandboxSecurity(pod),
+      securityContext: sandboxSecurity(pod, context.users),
     },
   }
 }
@@ -75,6 +77,10 @@ export interface ContainerContext {
   readonly terminationFile: string
   /** The container whose processes this one is to see. */
   readonly joinedId?: string | undefined
+  /** The ids of a Pod that has a user namespace. */
+  readonly users?: IdMapping | undefined
+  /** How often all containers of the Pod were restarted together. */
+  readonly round?: number | undefined
 }
 
 /** The container's log under its Pod's folder. */
@@ -93,6 +99,8 @@ export function containerConfig(pod: Pod, container: Container, context: Contain
   const devices = [...context.volumeDevices ?? [], ...context.fitted?.devices ?? []]
   // Only root has control groups, and with them resources.
   const isOrdinary = context.resources === undefined
+  const { users } = context
+  const mounts = users === undefined ? context.mounts : context.mounts.map((mount) => ({ ...mount, uidMappings: [users], gidMappings: [users] }))
   const expanded = (list: readonly string[] | undefined): readonly string[] => (list ?? []).map((text) => expand(text, (name) => values.get(name)))
   return {
     metadata: { name: container.name, attempt: context.attempt },
@@ -101,14 +109,16 @@ export function containerConfig(pod: Pod, container: Container, context: Contain
     args: expanded(container.args),
     ...(container.workingDir === undefined ? {} : { workingDir: container.workingDir }),
     envs: context.environment,
-    mounts: isOrdinary ? [...context.mounts, ...devices.map(deviceMount)] : context.mounts,
+    mounts: isOrdinary ? [...mounts, ...devices.map(deviceMount)] : mounts,
     ...(devices.length === 0 || isOrdinary ? {} : { devices }),
     ...(context.fitted === undefined ? {} : { CDIDevices: context.fitted.cdiDevices }),
     labels: { ...identityLabels(pod), [containerNameLabel]: container.name },
     annotations: {
       ...context.fitted?.annotations,
       [restartCountAnnotation]: String(context.attempt),
-      ...specNotes(container),
+      ...specNotes(pod, container),
+      ...roundNote(context.round ?? 0),
+      ...mountedImagesNote(mounts),
       [terminationFileAnnotation]: context.terminationFile,
       ...recursiveMountsNote(context.mounts),
     },
@@ -118,7 +128,7 @@ export function containerConfig(pod: Pod, container: Container, context: Contain
     tty: container.tty === true,
     linux: {
       ...(context.resources === undefined ? {} : { resources: context.resources }),
-      securityContext: containerSecurity(pod, container, context.image, context.joinedId),
+      securityContext: containerSecurity(pod, container, context.image, context.joinedId, users),
     },
   }
 }

@@ -62,12 +62,15 @@ export function resolverConfig(pod: Pod, context: DnsContext): ResolverConfig {
   }
 }
 
-const shortName = (pod: Pod): string => (specOf(pod).hostname ?? pod.metadata.name ?? '').slice(0, 63).replace(/[-.]+$/, '')
+function shortName(pod: Pod): string {
+  const { hostnameOverride, hostname } = specOf(pod)
+  return hostnameOverride ?? (hostname ?? pod.metadata.name ?? '').slice(0, 63).replace(/[-.]+$/, '')
+}
 
-/** The Pod's name in DNS; undefined for a Pod without a subdomain, which has none. */
+/** The Pod's name in DNS; undefined for a Pod without a subdomain, which has none, and for one that goes by another name. */
 function fullName(pod: Pod, clusterDomain: string): string | undefined {
-  const { subdomain } = specOf(pod)
-  return subdomain === undefined || subdomain === '' ? undefined : `${shortName(pod)}.${subdomain}.${pod.metadata.namespace}.svc.${clusterDomain}`
+  const { subdomain = '', hostnameOverride } = specOf(pod)
+  return subdomain === '' || hostnameOverride !== undefined ? undefined : `${shortName(pod)}.${subdomain}.${pod.metadata.namespace}.svc.${clusterDomain}`
 }
 
 /**

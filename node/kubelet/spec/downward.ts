@@ -4,12 +4,13 @@ import type { Container, Pod, ResourceFieldSelector } from '../../objects/genera
 import { quantity } from '../../objects/quantity.ts'
 import { containerConfigFailed } from '../errors.ts'
 import { containersOf, specOf } from '../view.ts'
+import { withPodLimits } from './resources.ts'
 
 /** What the Pod itself does not say. */
 export interface DownwardContext {
   readonly podAddresses: readonly string[]
   readonly hostAddresses: readonly string[]
-  /** The Node's allocatable amounts: they stand in for limits that a container does not set. */
+  /** The Node's allocatable amounts: they stand in for limits that neither a container nor its Pod sets. */
   readonly allocatable: { readonly [name: string]: string }
 }
 
@@ -44,7 +45,7 @@ export function resourceText(pod: Pod, own: Container, selector: ResourceFieldSe
   const match = /^(requests|limits)\.(.+)$/.exec(selector.resource)
   const resource = match?.[2]
   if (match === null || resource === undefined) throw containerConfigFailed.make({ reason: `unsupported container resource : ${selector.resource}` })
-  const { limits, requests } = container.resources ?? {}
+  const { limits, requests } = withPodLimits(container.resources, specOf(pod).resources)
   const text = match[1] === 'limits' ? limits?.[resource] ?? context.allocatable[resource] : requests?.[resource]
   const divisor = selector.divisor === undefined || selector.divisor === '0' || selector.divisor === '' ? '1' : selector.divisor
   const amount = quantity(text ?? '0').nanos

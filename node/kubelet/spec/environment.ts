@@ -1,17 +1,20 @@
 // The environment of a container: variables of Services, of envFrom and of env, in that order of precedence, with $(NAME)
 // expanded (Kubernetes documentation, Service environment variables; Define Environment Variables). Pure: config maps,
-// secrets and Services are handed in.
-import type { ConfigMap, Container, EnvVar, Pod, Secret, Service } from '../../objects/generated/core-v1.ts'
+// secrets, files and Services are handed in.
+import type { ConfigMap, Container, EnvVar, FileKeySelector, Pod, Secret, Service } from '../../objects/generated/core-v1.ts'
 import { containerConfigFailed } from '../errors.ts'
 import { textOfBytes } from '../runtime/byte-text.ts'
 import type { DownwardContext } from './downward.ts'
 import { fieldText, resourceText } from './downward.ts'
+import { valueInEnvFile } from './env-file.ts'
 import { expand } from './expansion.ts'
 import { specOf } from '../view.ts'
 
 export interface EnvironmentSources extends DownwardContext {
   configMap(name: string): ConfigMap | undefined
   secret(name: string): Secret | undefined
+  /** The text of a file in one of the Pod's volumes; undefined if it is missing. */
+  readonly file?: (selector: FileKeySelector) => string | undefined
   /** Services of the Pod's namespace, and `kubernetes` of `default`. */
   readonly services: readonly Service[]
 }
@@ -62,11 +65,21 @@ function addFrom(result: Map<string, string>, container: Container, sources: Env
   }
 }
 
+function valueInFile(selector: FileKeySelector, sources: EnvironmentSources): string | undefined {
+  const { volumeName, path, key, optional } = selector
+  const text = sources.file?.(selector)
+  const value = text === undefined ? undefined : valueInEnvFile(text, key, path)
+  if (value !== undefined || optional === true) return value
+  const reason = text === undefined ? `environment variable file "${path}" not found in volume "${volumeName}"` : `environment variable key "${key}" not found in file "${path}"`
+  throw containerConfigFailed.make({ reason })
+}
+
 /** The value of one variable; undefined when it refers to something optional that is missing. */
 function valueOf(pod: Pod, container: Container, variable: EnvVar, sources: EnvironmentSources): string | undefined {
   const from = variable.valueFrom
   if (from?.fieldRef !== undefined) return fieldText(pod, from.fieldRef.fieldPath, sources)
   if (from?.resourceFieldRef !== undefined) return resourceText(pod, container, from.resourceFieldRef, sources)
+  if (from?.fileKeyRef !== undefined) return valueInFile(from.fileKeyRef, sources)
   if (from?.configMapKeyRef !== undefined) {
     const { name = '', key, optional } = from.configMapKeyRef
     const map = sources.configMap(name)

@@ -1,20 +1,23 @@
 // Requests and limits of containers as the kernel's control groups take them, and the quality of service class that
 // follows from them (Kubernetes documentation, Pod Quality of Service Classes). Pure.
-import type { Container, Pod } from '../../objects/generated/core-v1.ts'
+import type { Container, Pod, PodSpec, ResourceRequirements } from '../../objects/generated/core-v1.ts'
+import { qualityOfService } from '../../objects/pods/quality.ts'
+import { amountsOf, specLimits } from '../../objects/pods/requests.ts'
 import { quantity, quantityMillis, quantityUnits } from '../../objects/quantity.ts'
-import type { CgroupAbilities } from '../../platform/cgroups.ts'
+import { type CgroupAbilities, type CgroupBounds, cpuPeriodMicros } from '../../platform/cgroups.ts'
 import type { ContainerResources } from '../runtime/types.ts'
 import { specOf } from '../view.ts'
 
 const sharesPerCpu = 1024
 export const leastShares = 2
-const periodMicros = 100_000
 const leastQuotaMicros = 1_000
 
 const amount = (list: { readonly [name: string]: string } | undefined, name: string): string | undefined => list?.[name]
 
 /** Thousandths of a CPU as the kernel's shares. */
 export const cpuShares = (millis: number): number => Math.max(leastShares, Math.floor((millis * sharesPerCpu) / 1000))
+
+const cpuQuota = (millis: number): number => Math.max(leastQuotaMicros, Math.floor((millis * cpuPeriodMicros) / 1000))
 
 /**
  * For control groups of version 2: when its memory runs out the container ends as a whole, and starts again. Else the kernel ends one
@@ -26,13 +29,13 @@ const endsWhole = { 'memory.oom.group': '1' } as const
  * The container's control group settings. A limit stands in for a missing request. What this machine's kernel cannot bound is left out: the
  * runtime would refuse the container.
  */
-export function containerResources(container: Container, { isUnified, controllers }: CgroupAbilities): ContainerResources {
+export function containerResources(container: Pick<Container, 'resources'>, { isUnified, controllers }: CgroupAbilities): ContainerResources {
   const { requests, limits } = container.resources ?? {}
   const request = amount(requests, 'cpu') ?? amount(limits, 'cpu')
   const limit = amount(limits, 'cpu')
   const memory = amount(limits, 'memory')
   const millis = request === undefined ? 0 : quantityMillis(quantity(request))
-  const quota = limit === undefined ? {} : { cpuPeriod: periodMicros, cpuQuota: Math.max(leastQuotaMicros, Math.floor((quantityMillis(quantity(limit)) * periodMicros) / 1000)) }
+  const quota = limit === undefined ? {} : { cpuPeriod: cpuPeriodMicros, cpuQuota: cpuQuota(quantityMillis(quantity(limit))) }
   const most = memory === undefined ? {} : { memoryLimitInBytes: quantityUnits(quantity(memory)) }
   return {
     ...(controllers.has('cpu') ? { cpuShares: cpuShares(millis), ...quota } : {}),
@@ -40,30 +43,49 @@ export function containerResources(container: Container, { isUnified, controller
   }
 }
 
-const computed = ['cpu', 'memory'] as const
+/** What a resize may change. */
+export const resizable = ['cpu', 'memory'] as const
 
-/** Guaranteed, Burstable or BestEffort. */
-export function qosClass(pod: Pod): string {
-  const spec = specOf(pod)
-  const containers = [...(spec.initContainers ?? []), ...spec.containers]
-  const asks = (container: Container): boolean => computed.some((name) => isPositive(container.resources?.requests?.[name]) || isPositive(container.resources?.limits?.[name]))
-  if (!containers.some(asks)) return 'BestEffort'
-  const guaranteed = (container: Container): boolean => computed.every((name) => {
-    const limit = container.resources?.limits?.[name]
-    const request = container.resources?.requests?.[name] ?? limit
-    return isPositive(limit) && limit !== undefined && request !== undefined && quantity(limit).nanos === quantity(request).nanos
-  })
-  return containers.every(guaranteed) ? 'Guaranteed' : 'Burstable'
+/** Request and limit of these resources, as text to compare: `1Gi` and `1024Mi` are the same. */
+export function amountsText(resources: ResourceRequirements | undefined, names: readonly string[] = resizable): string {
+  const sides = [resources?.requests, resources?.limits].map(amountsOf)
+  return sides.flatMap((amounts) => names.map((name) => amounts.get(name) ?? 0)).join(' ')
 }
 
-const isPositive = (text: string | undefined): boolean => text !== undefined && quantity(text).nanos > 0n
+/** A container without a limit gets that of its whole Pod: programs size their heaps and pools by the limit that they see. */
+export function withPodLimits(own: ResourceRequirements | undefined, ofPod: ResourceRequirements | undefined): ResourceRequirements {
+  return ofPod?.limits === undefined ? own ?? {} : { ...own, limits: { ...ofPod.limits, ...own?.limits } }
+}
+
+/** The bounds of the Pod's own control group: the limits that it states for itself, with the overhead of its runtime class. */
+export function podBounds(pod: Pod): CgroupBounds {
+  const spec = specOf(pod)
+  const stated = amountsOf(spec.resources?.limits)
+  const limitOf = (name: string): number | undefined => ((stated.get(name) ?? 0) > 0 ? specLimits(spec).get(name) : undefined)
+  const millis = limitOf('cpu')
+  return { cpuQuota: millis === undefined ? Infinity : cpuQuota(millis), memoryBytes: limitOf('memory') ?? Infinity }
+}
+
+/** Guaranteed, Burstable or BestEffort. */
+export const qosClass = (pod: Pod): string => qualityOfService(specOf(pod))
+
+/** What the Pod requests of memory beyond its containers is shared evenly among them. */
+function memoryShare(spec: PodSpec, container: Container): number {
+  const requestOf = (resources: ResourceRequirements | undefined): number => amountsOf(resources?.requests).get('memory') ?? 0
+  const containers = [...spec.initContainers ?? [], ...spec.containers]
+  const unclaimed = requestOf(spec.resources) - containers.reduce((sum, each) => sum + requestOf(each.resources), 0)
+  return requestOf(container.resources) + Math.max(0, unclaimed) / containers.length
+}
 
 /** How readily the kernel kills the container when memory runs out: by class and by its share of the machine's memory. */
 export function oomScore(pod: Pod, container: Container, machineMemoryBytes: number): number {
   const quality = qosClass(pod)
   if (quality === 'Guaranteed') return -997
   if (quality === 'BestEffort') return 1000
-  const request = container.resources?.requests?.['memory']
-  const score = 1000 - (1000 * (request === undefined ? 0 : quantityUnits(quantity(request)))) / machineMemoryBytes
+  const score = 1000 - (1000 * memoryShare(specOf(pod), container)) / machineMemoryBytes
   return Math.floor(Math.min(999, Math.max(3, score)))
 }
+
+/** How Kubernetes says that other Pods have too much of a resource. */
+export const shortageMessage = (name: string, requested: number, used: number, capacity: number): string =>
+  `Node didn't have enough resource: ${name}, requested: ${requested}, used: ${used}, capacity: ${capacity}`

@@ -1,9 +1,10 @@
 // Security contexts of Pods and containers as the runtime takes them (Kubernetes documentation, Configure a Security
 // Context). A container's own setting wins over its Pod's. Pure.
 import { posix } from 'node:path'
+import { assert } from '../../../protocol/base/assert.ts'
 import type { AppArmorProfile, Container, Pod, SeccompProfile, SELinuxOptions } from '../../objects/generated/core-v1.ts'
 import { containerConfigFailed } from '../errors.ts'
-import type { ContainerConfig, NamespaceOption, RuntimeImage, SandboxConfig, SecurityProfile, SelinuxOptions } from '../runtime/types.ts'
+import type { ContainerConfig, IdMapping, NamespaceOption, RuntimeImage, SandboxConfig, SecurityProfile, SelinuxOptions } from '../runtime/types.ts'
 import { specOf } from '../view.ts'
 
 const maskedPaths = [
@@ -14,13 +15,15 @@ const readonlyPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc
 /** Where every kubelet looks for profiles of the type `Localhost`, and where operators put them. */
 const seccompDirectory = '/var/lib/kubelet/seccomp'
 
-/** Which namespaces the containers share. */
-export function namespaceOptions(pod: Pod): NamespaceOption {
+/** Which namespaces the containers share. `users` is the range of a Pod that has a user namespace. */
+export function namespaceOptions(pod: Pod, users?: IdMapping): NamespaceOption {
   const spec = specOf(pod)
+  assert(spec.hostUsers !== false || users !== undefined, 'a Pod that asks for a user namespace never runs without one')
   return {
     network: spec.hostNetwork === true ? 'NODE' : 'POD',
     pid: spec.hostPID === true ? 'NODE' : spec.shareProcessNamespace === true ? 'POD' : 'CONTAINER',
     ipc: spec.hostIPC === true ? 'NODE' : 'POD',
+    ...(users === undefined ? {} : { usernsOptions: { mode: 'POD', uids: [users], gids: [users] } }),
   }
 }
 
@@ -41,9 +44,10 @@ const selinux = (options: SELinuxOptions | undefined): { readonly selinuxOptions
 
 const int64 = (value: number | undefined): { readonly value: number } | undefined => (value === undefined ? undefined : { value })
 
-function groups(pod: Pod): readonly number[] {
+function groups(pod: Pod): Pick<ContainerConfig['linux']['securityContext'], 'supplementalGroups' | 'supplementalGroupsPolicy'> {
   const context = specOf(pod).securityContext
-  return [...(context?.supplementalGroups ?? []), ...(context?.fsGroup === undefined ? [] : [context.fsGroup])]
+  const supplementalGroups = [...(context?.supplementalGroups ?? []), ...(context?.fsGroup === undefined ? [] : [context.fsGroup])]
+  return context?.supplementalGroupsPolicy === 'Strict' ? { supplementalGroups, supplementalGroupsPolicy: 'Strict' } : { supplementalGroups }
 }
 
 /** The user that every container is told to run as; undefined when one is told nothing, or another. */
@@ -75,14 +79,14 @@ function asWhom(user: number | undefined, group: number | undefined, image: Runt
  * The container's part. `joinedId` is the container whose processes this one is to see. Throws containerConfigFailed where
  * runAsNonRoot forbids it.
  */
-export function containerSecurity(pod: Pod, container: Container, image: RuntimeImage, joinedId?: string): ContainerConfig['linux']['securityContext'] {
+export function containerSecurity(pod: Pod, container: Container, image: RuntimeImage, joinedId?: string, users?: IdMapping): ContainerConfig['linux']['securityContext'] {
   const own = container.securityContext
   const shared = specOf(pod).securityContext
   const privileged = own?.privileged === true
   const user = own?.runAsUser ?? shared?.runAsUser
   const group = own?.runAsGroup ?? shared?.runAsGroup
   refuseRoot(pod, container, image, user)
-  const namespaces = namespaceOptions(pod)
+  const namespaces = namespaceOptions(pod, users)
   const unmasked = privileged || own?.procMount === 'Unmasked'
   return {
     privileged,
@@ -91,7 +95,7 @@ export function containerSecurity(pod: Pod, container: Container, image: Runtime
     ...selinux(own?.seLinuxOptions ?? shared?.seLinuxOptions),
     ...asWhom(user, group, image),
     readonlyRootfs: own?.readOnlyRootFilesystem === true,
-    supplementalGroups: groups(pod),
+    ...groups(pod),
     noNewPrivs: own?.allowPrivilegeEscalation === false && !privileged,
     maskedPaths: unmasked ? [] : maskedPaths,
     readonlyPaths: unmasked ? [] : readonlyPaths,
@@ -102,16 +106,16 @@ export function containerSecurity(pod: Pod, container: Container, image: Runtime
 }
 
 /** The sandbox's part. */
-export function sandboxSecurity(pod: Pod): SandboxConfig['linux']['securityContext'] {
+export function sandboxSecurity(pod: Pod, users?: IdMapping): SandboxConfig['linux']['securityContext'] {
   const context = specOf(pod).securityContext
   const runAsUser = int64(context?.runAsUser)
   const runAsGroup = int64(context?.runAsGroup)
   return {
-    namespaceOptions: namespaceOptions(pod),
+    namespaceOptions: namespaceOptions(pod, users),
     ...selinux(context?.seLinuxOptions),
     ...(runAsUser === undefined ? {} : { runAsUser }),
     ...(runAsGroup === undefined || runAsUser === undefined ? {} : { runAsGroup }),
-    supplementalGroups: groups(pod),
+    ...groups(pod),
     privileged: specOf(pod).containers.some((each) => each.securityContext?.privileged === true),
     seccomp: seccomp(context?.seccompProfile, false),
   }

@@ -4,6 +4,7 @@
 import { expositionText } from '../../base/exposition.ts'
 import type { Family, LabelSet, Sample } from '../../base/exposition.ts'
 import type { CgroupUse, DiskTraffic } from '../../platform/cgroup-use.ts'
+import { pressedResources, type Pressures } from '../../platform/kernel/pressure.ts'
 
 /** What is known of a container: with control groups everything, and otherwise what its processes show. */
 export type ContainerUse = Pick<CgroupUse, 'cpuNanos' | 'workingSetBytes' | 'rssBytes'> & Partial<CgroupUse>
@@ -20,6 +21,7 @@ export interface ContainerReading {
   readonly group: string
   readonly startedMs: number
   readonly use: ContainerUse
+  readonly pressures?: Pressures
 }
 
 /** What went through one interface of a Pod. */
@@ -76,6 +78,11 @@ const ofContainers: readonly (readonly [string, Family['type'], string, (each: C
   ['container_start_time_seconds', 'gauge', 'When the container started, in seconds since 1970.', ({ startedMs }) => startedMs / 1000],
 ]
 
+const ofPressure: typeof ofContainers = pressedResources.flatMap((resource) => ([['waiting', 'some'], ['stalled', 'full']] as const).map(([word, kind]) => [
+  `container_pressure_${resource}_${word}_seconds_total`, 'counter', `Time in which ${kind === 'some' ? 'some' : 'all'} processes of the container waited for ${resource}.`,
+  ({ pressures }) => (pressures?.[resource] === undefined ? undefined : pressures[resource][kind].total / 1e6),
+]))
+
 const ofDisks: readonly (readonly [string, string, (traffic: DiskTraffic) => number])[] = [
   ['container_fs_reads_total', 'Reads from a disk.', ({ reads }) => reads],
   ['container_fs_reads_bytes_total', 'Bytes read from a disk.', ({ readBytes }) => readBytes],
@@ -100,7 +107,7 @@ export function containerFamilies({ processors, memoryBytes, containers, pods, d
   return [
     machine('machine_cpu_cores', 'Processors of the machine.', processors),
     machine('machine_memory_bytes', 'Memory of the machine.', memoryBytes),
-    ...ofContainers.map(([name, type, help, figure]): Family => ({
+    ...[...ofContainers, ...ofPressure].map(([name, type, help, figure]): Family => ({
       name, type, help,
       samples: containers.flatMap((each): readonly Sample[] => {
         const value = figure(each)

@@ -6,6 +6,7 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import { readCgroupsBelow } from '../../platform/cgroup-use.ts'
 import type { CgroupReading } from '../../platform/cgroup-use.ts'
 import { expecting } from '../../platform/failures.ts'
+import { readPressures } from '../../platform/kernel/pressure.ts'
 import type { Machine } from '../machine.ts'
 import type { Runtime, RuntimeContainer } from '../runtime/types.ts'
 import { containerNameLabel, podUidLabel } from '../spec/configs.ts'
@@ -14,6 +15,7 @@ import type { StatsCollector } from './collector.ts'
 import { parseInterfaces } from './container-metrics.ts'
 import type { ContainerReading, PodTraffic, Readings } from './container-metrics.ts'
 import { readProcesses } from './processes.ts'
+import type { MachinePressures } from './summary.ts'
 
 export interface ContainerReaderDeps {
   readonly runtime: Pick<Runtime, 'listContainers'>
@@ -40,9 +42,25 @@ export async function readContainers(deps: ContainerReaderDeps): Promise<Reading
   const found = await Promise.all(deps.pods().map(async (pod) => {
     const containers = running.filter((each) => each.labels[podUidLabel] === identityOf(pod).uid)
     const own = containers.length === 0 ? [] : summed?.(pod, containers) ?? byGroups(pod, containers, await readCgroupsBelow(await deps.groupOf(pod) ?? '', machine.cgroups.isUnified))
-    return { containers: own.map(({ reading }) => reading), traffic: await readTraffic(pod, own) }
+    const hasPressure = machine.cgroups.isUnified && !deps.isRootless
+    const readings = own.map(async ({ reading }) => (hasPressure ? { ...reading, pressures: await readPressures(reading.group) } : reading))
+    return { containers: await Promise.all(readings), traffic: await readTraffic(pod, own) }
   }))
   return { processors: machine.processors, memoryBytes: machine.memoryBytes, containers: found.flatMap((each) => each.containers), pods: found.flatMap((each) => each.traffic), disks: await diskNames() }
+}
+
+/** What the machine, its Pods and their containers have waited for. Groups of version 1 do not count that. */
+export async function readMachinePressures(deps: ContainerReaderDeps): Promise<MachinePressures> {
+  const node = await readPressures()
+  if (deps.isRootless || !deps.machine().cgroups.isUnified) return { node, pods: new Map() }
+  const { containers } = await readContainers(deps)
+  const pods = await Promise.all(deps.pods().map(async (pod) => {
+    const { namespace, name, uid } = identityOf(pod)
+    const own = containers.filter((each) => each.namespace === namespace && each.pod === name)
+    const whole = await readPressures(await deps.groupOf(pod))
+    return [uid, { whole, containers: new Map(own.map(({ container, pressures = {} }) => [container, pressures])) }] as const
+  }))
+  return { node, pods: new Map(pods) }
 }
 
 /** The names of this machine's disks by their numbers. */

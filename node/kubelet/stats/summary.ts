@@ -4,6 +4,7 @@
 import { timestamp } from '../../base/clock.ts'
 import { expositionText } from '../../base/exposition.ts'
 import type { LabelSet, Sample } from '../../base/exposition.ts'
+import type { Pressure, Pressures } from '../../platform/kernel/pressure.ts'
 import type { Room } from '../volumes/guarded-paths.ts'
 import type { Usage } from './usage.ts'
 
@@ -32,16 +33,23 @@ export interface VolumeStats {
   readonly room: Room
 }
 
-interface Figures {
-  readonly cpu: { readonly time: string; readonly usageNanoCores: number; readonly usageCoreNanoSeconds: number; readonly windowMs: number }
-  readonly memory: { readonly time: string; readonly workingSetBytes: number }
+/** What the machine has waited for, and by uid each Pod, with its containers by name. */
+export interface MachinePressures {
+  readonly node: Pressures
+  readonly pods: ReadonlyMap<string, { readonly whole: Pressures; readonly containers: ReadonlyMap<string, Pressures> }>
 }
 
-const figures = (usage: Usage): Figures => ({
-  // The reference's summary does not say over which time a rate was taken; readers of the reference skip what they don't know.
-  cpu: { time: timestamp(usage.atMs), usageNanoCores: usage.cpuNanoCores, usageCoreNanoSeconds: usage.cpuNanos, windowMs: usage.windowMs },
-  memory: { time: timestamp(usage.atMs), workingSetBytes: usage.memoryBytes },
-})
+const psi = (pressure: Pressure | undefined): object => (pressure === undefined ? {} : { psi: pressure })
+
+function figures(usage: Usage, { cpu, memory, io }: Pressures = {}): object {
+  const time = timestamp(usage.atMs)
+  return {
+    // The reference's summary does not say over which time a rate was taken; readers of the reference skip what they don't know.
+    cpu: { time, usageNanoCores: usage.cpuNanoCores, usageCoreNanoSeconds: usage.cpuNanos, windowMs: usage.windowMs, ...psi(cpu) },
+    memory: { time, workingSetBytes: usage.memoryBytes, ...psi(memory) },
+    ...(io === undefined ? {} : { io: { time, psi: io } }),
+  }
+}
 
 function sum(usages: readonly Usage[]): Usage {
   const add = (of: (usage: Usage) => number): number => usages.reduce((total, usage) => total + of(usage), 0)
@@ -60,19 +68,20 @@ const volumeFigures = ({ name, claim, room }: VolumeStats): object => ({
 })
 
 /** The document of /stats/summary. */
-export function summaryOf(stats: MachineStats, volumes: readonly VolumeStats[] = []): unknown {
+export function summaryOf(stats: MachineStats, volumes: readonly VolumeStats[] = [], pressures?: MachinePressures): unknown {
   const pods = podsOf(stats).flatMap((containers) => {
     const [first] = containers
     if (first === undefined) return []
+    const waited = pressures?.pods.get(first.podUid)
     return [{
       podRef: { name: first.pod, namespace: first.namespace, uid: first.podUid },
       startTime: timestamp(Math.min(...containers.map((each) => each.startedMs))),
-      containers: containers.map((each) => ({ name: each.name, startTime: timestamp(each.startedMs), ...figures(each.usage) })),
-      ...figures(sum(containers.map((each) => each.usage))),
+      containers: containers.map((each) => ({ name: each.name, startTime: timestamp(each.startedMs), ...figures(each.usage, waited?.containers.get(each.name)) })),
+      ...figures(sum(containers.map((each) => each.usage)), waited?.whole),
       ...(volumes.some(({ podUid }) => podUid === first.podUid) ? { volume: volumes.filter(({ podUid }) => podUid === first.podUid).map(volumeFigures) } : {}),
     }]
   })
-  return { node: { nodeName: stats.nodeName, ...(stats.node === undefined ? {} : figures(stats.node)) }, pods }
+  return { node: { nodeName: stats.nodeName, ...(stats.node === undefined ? {} : figures(stats.node, pressures?.node)) }, pods }
 }
 
 /** The text of /metrics/resource. */

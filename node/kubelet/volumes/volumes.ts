@@ -71,7 +71,9 @@ export class Volumes {
    * for another, whose server may be slow.
    */
   async setUp(pod: Pod, context: VolumeContext): Promise<ReadonlyMap<string, string>> {
-    const results = await Promise.all((specOf(pod).volumes ?? []).map(async (volume) => {
+    // Images are mounted by the runtime.
+    const volumes = (specOf(pod).volumes ?? []).filter(({ image }) => image === undefined)
+    const results = await Promise.all(volumes.map(async (volume) => {
       try {
         return { name: volume.name, path: await this.#setUpOne(pod, volume, context) }
       } catch (error) {
@@ -113,17 +115,18 @@ export class Volumes {
   }
 
   /**
-   * The container's mounts. `paths` is what setUp answered, `canRecurse` whether the runtime can make read-only what is mounted
+   * The container's mounts, but those of images. `paths` is what setUp answered, `canRecurse` whether the runtime can make read-only what is mounted
    * below a mount. Throws containerConfigFailed for what the container asks for and cannot have, and volumeFailed.
    */
   async mounts(pod: Pod, container: Container, paths: ReadonlyMap<string, string>, variables: ReadonlyMap<string, string>, canRecurse = false): Promise<readonly RuntimeMount[]> {
     const mounts: RuntimeMount[] = []
     for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
+      const volume = specOf(pod).volumes?.find((each) => each.name === mount.name)
+      if (volume?.image !== undefined) continue
       const root = paths.get(mount.name)
       if (root === undefined) throw containerConfigFailed.make({ reason: `cannot find volume "${mount.name}" to mount into container "${container.name}"` })
       const part = subPathOf(mount, variables)
       const target = join(this.podDirectory(identityOf(pod).uid), 'volume-subpaths', mount.name, container.name, String(index))
-      const volume = specOf(pod).volumes?.find((each) => each.name === mount.name)
       const whole: RuntimeMount = {
         containerPath: mount.mountPath,
         hostPath: part === '' ? root : await mountSubPath(root, part, target, { mount: mount.name, container: container.name }),

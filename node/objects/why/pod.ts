@@ -12,6 +12,7 @@ import { kinds } from './kinds.ts'
 import { longestDeletionMs, longestSettlingMs, longestStartMs, longestUnreadyMs, mostPodsExplained, recentRestartMs } from './limits.ts'
 import { whyNode } from './node.ts'
 import { placementCauses } from './placement.ts'
+import { inabilityCauses, resizeNotes } from './pod-wishes.ts'
 import { egressNotes } from './policy.ts'
 import { listed } from './words.ts'
 import type { World } from './world.ts'
@@ -54,7 +55,10 @@ function unplacedCauses(pod: Pod, world: World): readonly Cause[] {
 }
 
 function placedCauses(pod: Pod, world: World): readonly Cause[] {
-  const own = (): readonly Cause[] => ownCauses(pod, world.eventsOf(pod, 'Killing'), world.nowMs)
+  const own = (): readonly Cause[] => {
+    const inabilities = pod.metadata.deletionTimestamp === undefined ? inabilityCauses(pod) : []
+    return inabilities.length > 0 ? inabilities : [...ownCauses(pod, world.eventsOf(pod, 'Killing'), world.nowMs), ...resizeNotes(pod)]
+  }
   if (isPodTerminal(pod) || isPodReady(pod)) return own()
   const ofNode = nodeCauses(pod, world)
   if (ofNode.length > 0) return ofNode

@@ -26,7 +26,7 @@ describe('apiserver / usage / answers', function () {
         response.end(JSON.stringify({ spanMs: 3_600_000, node: [[1, 0.5, 7]], pods: { [uid]: [[1, 0.1, 2], [2, 0.2, 3]] } }))
         return
       }
-      equal(request.url, '/stats/summary')
+      equal(request.url, '/stats/summary?only_cpu_and_memory=true')
       asked++
       response.end(JSON.stringify({
         node: { nodeName: 'n1', ...figures(500_000_000, 1024 ** 3) },

@@ -1,6 +1,6 @@
 // Which images the objects of a real API server name.
 import { deepEqual } from 'node:assert/strict'
-import { namedImages, workloadImages } from '../../../../node/daemon/images/named.ts'
+import { imagesIn, namedImages, workloadImages } from '../../../../node/daemon/images/named.ts'
 import { namingObjectsAtOnce } from '../../../../node/daemon/limits.ts'
 import { ApiFixture } from '../../../support/api-fixture.ts'
 
@@ -22,6 +22,11 @@ describe('daemon / images / named', () => {
     await create('/api/v1/namespaces/default/events', { metadata: { name: 'pulled' }, involvedObject: { namespace: 'default' }, message: uploaded('e') })
   })
   after(() => api.stop())
+
+  it('are also those of volumes', () => {
+    const volumes = [{ image: { reference: 'models:1', pullPolicy: 'Never' } }, { image: { pullPolicy: 'Never', reference: 'site:2' } }]
+    deepEqual(imagesIn(JSON.stringify({ volumes })), ['docker.io/library/models:1', 'docker.io/library/site:2'])
+  })
 
   it('are those of workloads, revisions and any other object, but not of Nodes and Events', async () => {
     const { store } = api.agreed

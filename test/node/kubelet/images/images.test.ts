@@ -24,10 +24,10 @@ describe('kubelet / images', () => {
   beforeEach(() => {
     clock = new ManualClock()
     runtime = new FakeRuntime(clock)
-    images = new Images({ runtime, clock, logger: silentLogger }, { ctrPath: 'false', endpoint: '', archivesDirectory })
+    images = new Images({ runtime, clock, logger: silentLogger }, { ctrPath: 'false', endpoint: '', archivesDirectory, dataDirectory: archivesDirectory })
   })
   const ensure = (image: string, imagePullPolicy?: string, podUid = 'uid-1', credentials: readonly ImageCredentials[] = []): Promise<ImageResult> =>
-    images.ensure(podUid, { name: 'c', image, imagePullPolicy }, credentials, () => undefined)
+    images.ensure(podUid, { image, imagePullPolicy }, credentials, () => undefined)
   const pulls = (): number => runtime.calls.filter((each) => each.startsWith('pullImage')).length
 
   it('takes what is there', async () => {
@@ -118,7 +118,7 @@ describe('kubelet / images', () => {
         writePeerArchive(file, offered)
         if (offered[image] !== undefined) runtime.addImage(image)
         return Promise.resolve(true)
-      } }, { ctrPath: 'true', endpoint: '', archivesDirectory })
+      } }, { ctrPath: 'true', endpoint: '', archivesDirectory, dataDirectory: archivesDirectory })
     })
     const why = (result: ImageResult): string | undefined => (result.ok ? result.fromPeer : result.message)
 
@@ -162,7 +162,7 @@ describe('kubelet / images', () => {
   })
   it('asks other peers again only after a while', async () => {
     let asked = 0
-    images = new Images({ runtime, clock, logger: silentLogger, imageFromPeers: () => Promise.resolve(++asked < 0) }, { ctrPath: 'false', endpoint: '', archivesDirectory })
+    images = new Images({ runtime, clock, logger: silentLogger, imageFromPeers: () => Promise.resolve(++asked < 0) }, { ctrPath: 'false', endpoint: '', archivesDirectory, dataDirectory: archivesDirectory })
     runtime.failures.set('pullImage', 'no route')
     await ensure('app:1')
     await ensure('app:1', 'Never')

@@ -13,6 +13,7 @@ describe('kubelet / images / names', () => {
     const pod = { metadata: {}, spec: { initContainers: [{ name: 'i', image: 'user/app' }], containers: [{ name: 'c', image: 'nginx:1.22' }] } }
     equal(namesImage(pod, 'docker.io/user/app:latest') && namesImage(pod, 'docker.io/library/nginx:1.22'), true)
     equal(namesImage(pod, 'docker.io/library/nginx:latest'), false)
+    equal(namesImage({ spec: { volumes: [{ name: 'site', image: { reference: 'nginx' } }] } }, 'docker.io/library/nginx:latest'), true)
   })
   it('says what is wrong with a name', () => {
     const digest = `sha256:${'a'.repeat(64)}`

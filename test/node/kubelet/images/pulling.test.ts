@@ -11,7 +11,8 @@ import { Images } from '../../../../node/kubelet/images/images.ts'
 import type { ImageResult } from '../../../../node/kubelet/images/images.ts'
 import { isLoaded } from '../../../../node/kubelet/images/names.ts'
 import { criRuntime } from '../../../../node/kubelet/runtime/cri.ts'
-import type { ImageCredentials, Runtime } from '../../../../node/kubelet/runtime/types.ts'
+import type { PullCredentials } from '../../../../node/kubelet/images/pull-rights.ts'
+import type { Runtime } from '../../../../node/kubelet/runtime/types.ts'
 import { startContainerd, testImage } from '../../../support/containerd.ts'
 import type { TestContainerd } from '../../../support/containerd.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -41,9 +42,9 @@ describe('kubelet / images / pulling', function () {
     await containerd.stop()
   })
   // Each with a memory of its own: a refusal would hold the next one back.
-  const pullAs = (name: string, credentials: readonly ImageCredentials[]): Promise<ImageResult> =>
-    new Images({ runtime, clock: new ManualClock(), logger: silentLogger }, { ctrPath: 'false', endpoint: '', archivesDirectory }).ensure('uid-1', { name: 'c', image: name }, credentials, () => undefined)
-  const pull = (...credentials: readonly ImageCredentials[]): Promise<ImageResult> => pullAs(image, credentials)
+  const pullAs = (name: string, credentials: readonly PullCredentials[]): Promise<ImageResult> =>
+    new Images({ runtime, clock: new ManualClock(), logger: silentLogger }, { ctrPath: 'false', endpoint: '', archivesDirectory, dataDirectory: archivesDirectory }).ensure('uid-1', { image: name }, credentials, () => undefined)
+  const pull = (...credentials: readonly PullCredentials[]): Promise<ImageResult> => pullAs(image, credentials)
 
   it('are refused without credentials, and with the wrong ones', async () => {
     for (const credentials of [[], [{ username: 'jo', password: 'guessed' }]]) {
@@ -69,6 +70,16 @@ describe('kubelet / images / pulling', function () {
     deepEqual([result.pulled, result.image.tags, isLoaded(result.image)], [true, [image], false])
     await runtime.removeImage(result.image.id)
     equal(await runtime.imageStatus(image), undefined)
+  })
+  it('are asked of each Pod that has not shown the Secret with which the image came', async () => {
+    const own = { username: 'jo', password, secretUid: 'uid-of-secret' }
+    const first = await pull(own)
+    ok(first.ok && first.pulled)
+    for (const credentials of [[], [{ username: 'jo', password: 'guessed', secretUid: 'other' }]]) equal((await pull(...credentials)).ok, false)
+    equal((await pullAs(first.image.digests[0] ?? '', [])).ok, false)
+    const again = await pull({ ...own, secretUid: 'a copy in another namespace' })
+    ok(again.ok && !again.pulled)
+    await runtime.removeImage(first.image.id)
   })
   it('go to a mirror, with the headers that it wants', async () => {
     const mirror = 'host."http://127.0.0.1:5000"'

@@ -1,20 +1,21 @@
 // The Node object: Kubernetes documentation, Node Status and Well-Known Labels.
 import { deepEqual, equal } from 'node:assert/strict'
 import type { NodeStatus } from '../../../../node/objects/generated/core-v1.ts'
-import { nodeLabels, nodeStatus, nodeStatusChanged, placeMetadata } from '../../../../node/kubelet/node/node-status.ts'
+import { nodeLabels, nodeStatus, nodeStatusChanged, nodeStatusPatch, placeMetadata } from '../../../../node/kubelet/node/node-status.ts'
 import type { NodeFacts } from '../../../../node/kubelet/node/node-status.ts'
 import { testOptions } from '../../../support/kubelet-bench.ts'
 
 const options = testOptions('/x')
 const facts: NodeFacts = {
   machine: {
-    processors: 4, memoryBytes: 8 * 1024 ** 3, architecture: 'amd64', kernel: '6.1', osImage: 'Debian', machineId: 'm', bootId: 'b', systemUuid: 's',
+    processors: 4, memoryBytes: 8 * 1024 ** 3, swapBytes: 0, architecture: 'amd64', kernel: '6.1', osImage: 'Debian', machineId: 'm', bootId: 'b', systemUuid: 's',
     cgroups: { isUnified: true, controllers: new Set(['cpu', 'memory']) },
   },
   use: { memoryAvailableBytes: 4 * 1024 ** 3, diskBytes: 100 * 1024 ** 3, diskAvailableBytes: 50 * 1024 ** 3, processes: 100, processesMost: 32_768 },
   runtime: { name: 'containerd', version: '1.6', ready: true, networkReady: true, message: '' },
   images: [{ id: 'i', tags: ['a:1'], digests: [], sizeBytes: 5, uid: undefined, username: '' }],
   handlers: [],
+  hasGroupsPolicy: false,
   devices: { capacity: {}, allocatable: {} },
   kubeletPort: 10250,
   nowMs: Date.UTC(2026, 0, 1),
@@ -25,6 +26,11 @@ const condition = (status: NodeStatus, type: string): string => {
 }
 
 describe('kubelet / node / status', () => {
+  it('tells the swap of its machine while it has some, and no version of a kube-proxy', () => {
+    const status = nodeStatus(options, { ...facts, machine: { ...facts.machine, swapBytes: 4096 } }, undefined)
+    deepEqual([status.nodeInfo?.swap, status.nodeInfo?.kubeProxyVersion], [{ capacity: 4096 }, ''])
+    equal(JSON.stringify(nodeStatusPatch(nodeStatus(options, facts, status), status)).includes('"swap":null'), true)
+  })
   it('has the zone of its machine, unless people have set another', () => {
     const place = { addresses: [], networks: [], zone: 'site-b' }
     const labels = (label?: string, noted?: string) =>

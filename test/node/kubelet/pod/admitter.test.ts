@@ -27,7 +27,7 @@ describe('kubelet / pod / admitter', () => {
     await bench.until('the refusal', 'second', isFailed)
     const message = "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports"
     const { startTime, ...status } = (await bench.pod('second'))?.status ?? {}
-    deepEqual(status, { phase: 'Failed', reason: 'NodePorts', message: `Pod was rejected: ${message}`, qosClass: 'BestEffort' })
+    deepEqual(status, { phase: 'Failed', reason: 'NodePorts', message: `Pod was rejected: ${message}`, qosClass: 'BestEffort', observedGeneration: 1 })
     ok(startTime !== undefined)
     await eventually('the event', async () => (await bench.events()).includes(`NodePorts ${message}`))
     equal(bench.runtime.sandboxes.size, 1)

@@ -12,7 +12,7 @@ describe('kubelet / pod / remains', () => {
     removed = []
     const note = async (what: string): Promise<void> => void removed.push(what)
     remains = new Remains({
-      logger: silentLogger, runtime: { removeSandbox: note }, volumes: { free: () => note('volumes') },
+      logger: silentLogger, runtime: { removeSandbox: note }, volumes: { free: () => note('volumes') }, userRanges: { free: () => Promise.resolve() },
       starter: { removeContainer: ({ id }) => note(id), removeLogs: () => note('logs') },
     })
   })

@@ -10,6 +10,7 @@ import { Images } from '../../../../node/kubelet/images/images.ts'
 import { Starter } from '../../../../node/kubelet/pod/starter.ts'
 import type { Waiting } from '../../../../node/kubelet/view.ts'
 import type { StartFailure } from '../../../../node/kubelet/pod/starter.ts'
+import { UserRanges } from '../../../../node/kubelet/user-ranges.ts'
 import { TokenKeeper } from '../../../../node/kubelet/volumes/tokens.ts'
 import { Volumes } from '../../../../node/kubelet/volumes/volumes.ts'
 import { optionalInitAnnotation } from '../../../../node/objects/pods/optional-init.ts'
@@ -40,15 +41,17 @@ describe('kubelet / pod / starter', () => {
     starter = new Starter({
       nodeCredentials: () => Promise.resolve([]),
       ...deps,
-      images: new Images(deps, { ctrPath: 'false', endpoint: '', archivesDirectory: join(folder, 'archives') }),
+      images: new Images(deps, { ctrPath: 'false', endpoint: '', archivesDirectory: join(folder, 'archives'), dataDirectory: folder }),
       volumes: new Volumes({ ...deps, metrics: noMetrics, tokens: new TokenKeeper(deps), node: () => undefined }, { podsDirectory: join(folder, 'pods'), volumesDirectory: join(folder, 'claimed'), volatileDirectory: join(folder, 'volatile') }),
+      podCgroups: { bound: () => Promise.resolve() },
+      userRanges: new UserRanges(join(folder, 'pods')),
       devices: { fit: () => Promise.resolve(undefined) },
       recorder: { event: (_, type, reason, text) => events.push(`${type} ${reason} ${text}`) },
       heldNow: () => held,
       startSlot: (run) => run(),
       admitPod: () => Promise.resolve(unprotected),
       machine: () => ({
-        hostAddresses: ['192.168.0.1'], allocatable: {}, memoryBytes: 1024 ** 3, clusterDomain: 'cluster.local', clusterDns: ['10.96.0.10'],
+        hostAddresses: ['192.168.0.1'], allocatable: {}, memoryBytes: 1024 ** 3, kernel: '6.12.0', clusterDomain: 'cluster.local', clusterDns: ['10.96.0.10'],
         resolver: () => Promise.resolve({ servers: [], searches: [], options: [] }), podLogDirectory: join(folder, 'logs'), cgroupParent: () => Promise.resolve('/shoal/kubepods'), cgroups: { isUnified, controllers: new Set(['cpu', 'memory']) },
       }),
     })

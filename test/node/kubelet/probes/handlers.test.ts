@@ -56,6 +56,11 @@ describe('kubelet / probes / handlers', () => {
     equal(clock.pending, 0)
     server.close()
   })
+  it('is done at once with a sleep of zero', async () => {
+    const slept = runHook(deps, { sleep: { seconds: 0 } }, named('a'), 'id', '', 5_000)
+    clock.advance(0)
+    equal((await slept).ok, true)
+  })
   it('sleeps for a hook, no longer than it may', async () => {
     let isOver = false
     void runHook(deps, { sleep: { seconds: 60 } }, named('a'), 'id', '', 5_000).then(() => {

@@ -14,7 +14,7 @@ describe('kubelet / probes / probed', () => {
   const commandWith = (annotations: Labels): readonly string[] | undefined =>
     probedContainers(makePod({ containers: [container] }), [makeContainer({ id: 'c', annotations })], 's0').get('c')?.container.livenessProbe?.exec?.command
 
-  it('expands variables in commands as Kubernetes does', () => deepEqual(commandWith(specNotes(container)), ['80', '$(PORT)', '$', '$(hostname)', '[]']))
+  it('expands variables in commands as Kubernetes does', () => deepEqual(commandWith(specNotes(makePod(), container)), ['80', '$(PORT)', '$', '$(hostname)', '[]']))
   it('leaves the probes of a container of an earlier release as they were, so that an upgrade fails none', () => deepEqual(commandWith({}), command))
 
   it('a new daemon takes no Pod out of service before its probes have failed', async () => {

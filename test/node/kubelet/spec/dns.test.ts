@@ -8,6 +8,11 @@ const machine = parseResolverConfig('# x\nnameserver 1.1.1.1\nnameserver 8.8.8.8
 const context = { clusterDomain: 'cluster.local', clusterDns: ['10.96.0.10'], machine }
 
 describe('kubelet / spec / dns', () => {
+  it('gives a Pod the name that overrides all others, also in its hosts file', () => {
+    const pod = makePod({ hostnameOverride: 'mail.example.org', hostname: 'other', subdomain: 'sub' })
+    equal(podHostname(pod, 'cluster.local'), 'mail.example.org')
+    match(hostsFile(pod, ['10.0.0.1'], 'cluster.local'), /^10\.0\.0\.1\tmail\.example\.org$/m)
+  })
   it('reads the machine\'s resolver', () => deepEqual(machine, { servers: ['1.1.1.1', '8.8.8.8'], searches: ['office.lan'], options: ['timeout:1'] }))
   it('asks the cluster first by default', () => {
     deepEqual(resolverConfig(makePod(), context), {

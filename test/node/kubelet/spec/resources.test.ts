@@ -1,6 +1,6 @@
 // Control group settings and quality of service (Kubernetes documentation, Pod Quality of Service Classes).
 import { deepEqual, equal } from 'node:assert/strict'
-import { containerResources, oomScore, qosClass } from '../../../../node/kubelet/spec/resources.ts'
+import { containerResources, oomScore, podBounds, qosClass } from '../../../../node/kubelet/spec/resources.ts'
 import { makePod, named } from '../../../support/pod-fixtures.ts'
 
 describe('kubelet / spec / resources', () => {
@@ -21,14 +21,22 @@ describe('kubelet / spec / resources', () => {
     const of = (...resources: object[]): string => qosClass(makePod({ containers: resources.map((each, index) => named(`c${index}`, { resources: each })) }))
     equal(of({}, {}), 'BestEffort')
     equal(of({ requests: { cpu: '1' } }, {}), 'Burstable')
-    equal(of({ limits: { cpu: '1', memory: '1Gi' } }), 'Guaranteed')
     equal(of({ limits: { cpu: '1', memory: '1Gi' }, requests: { cpu: '1000m', memory: '1024Mi' } }), 'Guaranteed')
     equal(of({ limits: { cpu: '1', memory: '1Gi' } }, {}), 'Burstable')
+  })
+  it('bounds a Pod by its own limits and its overhead, and not by those of its containers', () => {
+    const containers = [named('a', { resources: { limits: { cpu: '100m', memory: '1Mi' } } })]
+    deepEqual(podBounds(makePod({ containers })), { cpuQuota: Infinity, memoryBytes: Infinity })
+    deepEqual(podBounds(makePod({ containers, resources: { limits: { cpu: '500m' } }, overhead: { cpu: '10m', memory: '1Mi' } })), { cpuQuota: 51_000, memoryBytes: Infinity })
+  })
+  it('shares among containers the memory that only their Pod requests', () => {
+    const pod = makePod({ containers: [named('a'), named('b')], resources: { requests: { memory: '512Mi' } } })
+    deepEqual([qosClass(pod), oomScore(pod, named('a'), 1024 ** 3)], ['Burstable', 750])
   })
   it('scores what is killed first when memory runs out', () => {
     const score = (resources: object): number => oomScore(makePod({ containers: [named('a', { resources })] }), named('a', { resources }), 1024 ** 3)
     equal(score({}), 1000)
-    equal(score({ limits: { cpu: '1', memory: '1Gi' } }), -997)
+    equal(score({ limits: { cpu: '1', memory: '1Gi' }, requests: { cpu: '1', memory: '1Gi' } }), -997)
     equal(score({ requests: { memory: '512Mi' } }), 500)
   })
 })

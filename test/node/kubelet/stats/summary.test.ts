@@ -2,6 +2,7 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { resourceMetricsText, summaryOf } from '../../../../node/kubelet/stats/summary.ts'
 import type { MachineStats } from '../../../../node/kubelet/stats/summary.ts'
+import { parsePressure } from '../../../../node/platform/kernel/pressure.ts'
 
 const usage = (cores: number, memoryBytes: number) => ({ atMs: 1_700_000_000_000, windowMs: 5_000, cpuNanos: cores * 10, cpuNanoCores: cores, memoryBytes })
 const container = (name: string, cores: number) => ({ namespace: 'shop', pod: 'web', podUid: 'u1', name, startedMs: 1_699_999_000_000, usage: usage(cores, 100) })
@@ -23,6 +24,14 @@ describe('kubelet / stats / summary', () => {
     const { pods: [pod] } = summaryOf(stats, [{ podUid: 'u1', name: 'data', claim: { namespace: 'shop', name: 'books' }, room }, { podUid: 'u2', name: 'tmp', claim: undefined, room }]) as { readonly pods: readonly [{ readonly volume: unknown }] }
     deepEqual(pod.volume, [{ name: 'data', pvcRef: { name: 'books', namespace: 'shop' }, capacityBytes: 100, availableBytes: 30, usedBytes: 60, inodes: 9, inodesFree: 4, inodesUsed: 5 }])
     deepEqual(summaryOf({ nodeName: 'n1', node: undefined, containers: [] }), { node: { nodeName: 'n1' }, pods: [] })
+  })
+
+  it('says what the machine, Pods and containers have waited for', () => {
+    const psi = parsePressure('some avg10=1.35 avg60=2.28 avg300=15.31 total=238\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=7\n')
+    deepEqual(psi, { some: { avg10: 1.35, avg60: 2.28, avg300: 15.31, total: 238 }, full: { avg10: 0, avg60: 0, avg300: 0, total: 7 } })
+    const pods = new Map([['u1', { whole: { memory: psi }, containers: new Map([['side', { io: psi }]]) }]])
+    const { node, pods: [pod] } = JSON.parse(JSON.stringify(summaryOf(stats, [], { node: { cpu: psi }, pods })))
+    deepEqual([node.cpu.psi, pod.memory.psi, pod.containers[1].io.psi, pod.containers[0].io], [psi, psi, psi, undefined])
   })
 
   it('writes metrics with the labels of the reference', () => {
