@@ -1,18 +1,20 @@
 // Gives Pods the devices that they ask for, such as GPUs: chosen when the Pod is taken, made ready by the plugin that serves them, on record
 // before a container starts, and free again when the Pod has ended. No two Pods have the same one, whoever dies in between. A plugin that
-// hangs holds up only those who want its devices.
+// hangs holds up only those who want its devices. Devices that come by claims are chosen by the scheduler; they join the others here.
 import { status as codes } from '@grpc/grpc-js'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Metrics } from '../../base/metrics.ts'
-import type { Pod } from '../../objects/generated/core-v1.ts'
+import { isClaimedResource } from '../../objects/devices/claims.ts'
+import type { Container, Pod, PodStatus, ResourceStatus } from '../../objects/generated/core-v1.ts'
 import { failureCode } from '../../platform/failures.ts'
 import { devicesFailed, pluginCallFailed } from '../errors.ts'
 import { devicesLookMs } from '../limits.ts'
 import { allocateSeconds } from '../metrics.ts'
 import type { Refusal } from '../view.ts'
-import { identityOf } from '../view.ts'
+import { containersOf, identityOf } from '../view.ts'
+import type { ClaimedDevices } from './claimed-devices.ts'
 import { devicePartsOf } from './fitting-out.ts'
 import type { DeviceParts } from './fitting-out.ts'
 import { chooseDevices, reusableDevices, wishesOf } from './plan.ts'
@@ -20,6 +22,7 @@ import type { Wish } from './plan.ts'
 import type { DevicePlugin } from './plugin.ts'
 import { DeviceRecord } from './record.ts'
 import type { Holding } from './record.ts'
+import { withDeviceStatus } from './status.ts'
 import { Stock } from './stock.ts'
 import type { DeviceAmounts } from './stock.ts'
 import type { Device, DeviceFittings } from './types.ts'
@@ -32,6 +35,9 @@ export interface DevicesDeps {
   readonly isActive: (podUid: string) => boolean
   /** The Node has more or fewer devices than before. */
   readonly onAmounts: () => void
+  /** The status of the Pod would be another now. */
+  readonly onStatus?: (podUid: string) => void
+  readonly claims?: ClaimedDevices
 }
 
 /** A Pod has its devices, or will never get them here, or not yet. */
@@ -48,6 +54,7 @@ export class Devices {
     this.#deps = deps
     this.#stock = new Stock({ ...deps, onChange: () => {
       deps.onAmounts()
+      for (const uid of this.#record.pods()) deps.onStatus?.(uid)
       this.#saveSoon()
     } })
     this.#record = new DeviceRecord(folder, () => this.#stock.registered())
@@ -55,6 +62,7 @@ export class Devices {
 
   /** Remembers who has what. */
   async start(): Promise<void> {
+    await this.#deps.claims?.start()
     try {
       this.#stock.restore(await this.#record.load())
     } catch (error) {
@@ -65,6 +73,7 @@ export class Devices {
 
   stop(): void {
     this.#stock.stop()
+    this.#deps.claims?.stop()
   }
 
   /** Takes a plugin into service. Rejects with pluginCallFailed. */
@@ -78,9 +87,9 @@ export class Devices {
     if (plugin?.socket === socket) plugin.close()
   }
 
-  /** Whether it is decided here who gets of the resource. */
-  isServed(resource: string): boolean {
-    return this.#stock.isServed(resource)
+  /** Whether the Pod gets the resource piece by piece, here or by a claim, so that the Node's numbers say nothing. */
+  isServed(resource: string, pod: Pod = { metadata: {} }): boolean {
+    return this.#stock.isServed(resource) || isClaimedResource(pod, resource)
   }
 
   amounts(): DeviceAmounts {
@@ -99,13 +108,14 @@ export class Devices {
 
   /** Pods that have something. */
   holders(): readonly string[] {
-    return this.#record.pods()
+    return [...this.#record.pods(), ...this.#deps.claims?.holders() ?? []]
   }
 
   /** Gives the Pod all devices for all its containers, or none. Safe to repeat: what it has it keeps. The signal ends the wait for a plugin. */
   async give(pod: Pod, signal: AbortSignal): Promise<Giving> {
     const { uid } = identityOf(pod)
-    const missing = wishesOf(pod, (resource) => this.isServed(resource)).filter((wish) => this.#heldFor(uid, wish) === undefined)
+    const isOfPlugin = (resource: string): boolean => this.#stock.isServed(resource) && !isClaimedResource(pod, resource)
+    const missing = wishesOf(pod, isOfPlugin).filter((wish) => this.#heldFor(uid, wish) === undefined)
     if (missing.length === 0) return given
     const before = this.#record.of(uid)
     try {
@@ -172,20 +182,53 @@ export class Devices {
     return this.#record.of(podUid).find((each) => each.container === container && each.resource === resource)?.fittings
   }
 
+  /** Has the Pod's claims prepared, before its sandbox is made; answers why not, which the Pod is told by an event too. */
+  async prepare(pod: Pod, signal: AbortSignal): Promise<string | undefined> {
+    return this.#deps.claims?.prepare(pod, signal)
+  }
+
   /** What a container that is about to start needs for its devices; undefined if it has none. Rejects with devicesFailed and pluginCallFailed. */
   async fit(pod: Pod, container: string, signal: AbortSignal): Promise<DeviceParts | undefined> {
     // All of them are on record, unless a machine that lost power has lost that too.
     const giving = await this.give(pod, signal)
     if (giving.kind !== 'given') throw devicesFailed.make({ reason: giving.kind === 'waits' ? giving.message : giving.refusal.message, mayWait: true })
     const held = this.#record.of(identityOf(pod).uid).filter((each) => each.container === container)
-    if (held.length === 0) return undefined
+    const spec = containersOf(pod).find((each) => each.container.name === container)?.container
+    const cdiNames = spec === undefined ? [] : await this.#deps.claims?.cdiNames(pod, spec, signal) ?? []
+    if (held.length === 0 && cdiNames.length === 0) return undefined
     for (const { resource, devices } of held) await this.#pluginOf(resource).preStart(devices.map(({ id }) => id), signal)
-    return devicePartsOf(held.flatMap(({ fittings }) => (fittings === undefined ? [] : [fittings])))
+    return devicePartsOf(held.flatMap(({ fittings }) => (fittings === undefined ? [] : [fittings])), cdiNames)
   }
 
-  /** Nothing of the Pod runs any more. */
+  /** The Pod's status with what its devices add to it. */
+  reported(pod: Pod, status: PodStatus): PodStatus {
+    const { uid } = identityOf(pod)
+    const hasClaims = this.#deps.claims?.holders().includes(uid) === true
+    if (!hasClaims && this.#record.of(uid).length === 0) return status
+    const healthOf = (container: Container): readonly ResourceStatus[] => [...this.#healthOf(uid, container), ...this.#deps.claims?.healthOf(pod, container) ?? []]
+    return withDeviceStatus(pod, status, { healthOf, hasClaims })
+  }
+
+  #healthOf(podUid: string, container: Container): readonly ResourceStatus[] {
+    return this.#record.of(podUid).filter((each) => each.container === container.name).map(({ resource, devices }) =>
+      ({ name: resource, resources: devices.map(({ id }) => ({ resourceID: id, health: this.#stock.healthOf(resource, id) })) }))
+  }
+
+  /** Nothing of the Pod runs any more. Rejects, and tells the Pod why, while a driver has not let go of one of its claims. */
+  async release(pod: Pod): Promise<void> {
+    if (this.#record.free(identityOf(pod).uid)) this.#saveSoon()
+    await this.#deps.claims?.free(pod)
+  }
+
+  /** The same for a Pod that the API has no more. Nobody waits for a driver: while it has not let go, the Pod stays among the holders. */
   free(podUid: string): void {
     if (this.#record.free(podUid)) this.#saveSoon()
+    void this.#deps.claims?.abandon(podUid)
+  }
+
+  /** What a container has of its Pod's claims. */
+  claimedBy(pod: Pod, container: Container): ReturnType<ClaimedDevices['usesOf']> {
+    return this.#deps.claims?.usesOf(pod, container) ?? []
   }
 
   /** What is not on disk now comes there with the next change: until then the record says that more is in use than there is. */

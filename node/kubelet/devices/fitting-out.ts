@@ -19,14 +19,14 @@ function firstOf<T>(all: readonly T[], keyOf: (each: T) => string): readonly T[]
   return [...first.values()]
 }
 
-/** All of them together; two resources may need the same library or device. */
-export function devicePartsOf(fittings: readonly DeviceFittings[]): DeviceParts {
+/** All of them together, and the devices of claims by their names; two resources may need the same library or device. */
+export function devicePartsOf(fittings: readonly DeviceFittings[], claimed: readonly string[] = []): DeviceParts {
   const mounts = fittings.flatMap((each) => each.mounts).map(({ containerPath, hostPath, readOnly }): RuntimeMount => ({ containerPath, hostPath, readonly: readOnly, propagation: 'PROPAGATION_PRIVATE' }))
   return {
     environment: firstOf(fittings.flatMap(({ envs }) => Object.entries(envs)).map(([key, value]) => ({ key, value })), ({ key }) => key),
     mounts: firstOf(mounts, ({ containerPath }) => containerPath),
     devices: firstOf(fittings.flatMap(({ devices }) => devices), ({ containerPath }) => containerPath),
     annotations: Object.fromEntries(firstOf(fittings.flatMap(({ annotations }) => Object.entries(annotations)), ([key]) => key)),
-    cdiDevices: firstOf(fittings.flatMap(({ cdiDevices }) => cdiDevices), ({ name }) => name),
+    cdiDevices: firstOf([...fittings.flatMap(({ cdiDevices }) => cdiDevices), ...claimed.map((name) => ({ name }))], ({ name }) => name),
   }
 }

@@ -9,6 +9,7 @@ import { podNotHere } from '../errors.ts'
 import { readDefinitions } from '../rpc.ts'
 import { RpcServer } from '../rpc-server.ts'
 import { containersOf, identityOf } from '../view.ts'
+import type { ClaimUse } from './claims/plan.ts'
 import type { Devices } from './devices.ts'
 import type { Device } from './types.ts'
 
@@ -23,13 +24,22 @@ function messagesOf(resource: string, devices: readonly Pick<Device, 'id' | 'nod
   return devices.flatMap(({ id, nodes }) => (nodes.length === 0 ? [named(id)] : nodes.map((node) => ({ ...named(id), topology: { nodes: [{ ID: node }] } }))))
 }
 
+function claimMessageOf({ claim, devices }: ClaimUse): object {
+  const claimResources = devices.map(({ driver, pool, device, cdiNames, shareId }) => ({
+    driverName: driver, poolName: pool, deviceName: device, cdiDevices: cdiNames.map((name) => ({ name })), shareId: shareId === '' ? undefined : shareId,
+  }))
+  return { claimName: claim.name, claimNamespace: claim.namespace, claimResources }
+}
+
+type KnownDevices = Pick<Devices, 'heldBy' | 'claimedBy' | 'healthy'>
+
 export class PodResources implements Startable {
-  readonly #devices: Pick<Devices, 'heldBy' | 'healthy'>
+  readonly #devices: KnownDevices
   readonly #pods: () => readonly Pod[]
   readonly #findFolder: () => Promise<string>
   readonly #server = new RpcServer()
 
-  constructor(devices: Pick<Devices, 'heldBy' | 'healthy'>, pods: () => readonly Pod[], findFolder: () => Promise<string>) {
+  constructor(devices: KnownDevices, pods: () => readonly Pod[], findFolder: () => Promise<string>) {
     this.#devices = devices
     this.#pods = pods
     this.#findFolder = findFolder
@@ -59,6 +69,7 @@ export class PodResources implements Startable {
     const held = this.#devices.heldBy(uid)
     const containers = containersOf(pod).filter(({ kind }) => kind === 'app' || kind === 'sidecar').map(({ container }) => ({
       name: container.name, devices: held.filter((each) => each.container === container.name).flatMap(({ resource, devices }) => messagesOf(resource, devices)),
+      dynamicResources: this.#devices.claimedBy(pod, container).map(claimMessageOf),
     }))
     return { name, namespace, containers }
   }

@@ -102,6 +102,14 @@ export class Stock {
     return this.#supplies.get(resource)?.devices.filter(({ isHealthy }) => isHealthy) ?? []
   }
 
+  /** How a device is, as a Pod's status says it. */
+  healthOf(resource: string, id: string): 'Healthy' | 'Unhealthy' | 'Unknown' {
+    const supply = this.#supplies.get(resource)
+    const device = supply?.isTold === true ? supply.devices.find((each) => each.id === id) : undefined
+    if (device === undefined) return 'Unknown'
+    return device.isHealthy ? 'Healthy' : 'Unhealthy'
+  }
+
   resources(): readonly string[] {
     return [...this.#supplies.keys()]
   }

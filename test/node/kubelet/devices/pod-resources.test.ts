@@ -29,7 +29,7 @@ describe('kubelet / devices / pod resources', () => {
       await bench.create('with', { initContainers: [], containers: [named('main', { resources: { limits: { 'example.com/gpu': '1' } } }), named('beside')] })
       await bench.ready('with')
       const at = (ID: number): object => ({ resourceName: 'example.com/gpu', deviceIds: ['g0'], topology: { nodes: [{ ID }] } })
-      const none = { devices: [], cpuIds: [], memory: [] }
+      const none = { devices: [], cpuIds: [], memory: [], dynamicResources: [] }
       const described = { name: 'with', namespace: 'default', containers: [{ ...none, name: 'main', devices: [at(0), at(1)] }, { ...none, name: 'beside' }] }
       deepEqual(await call('List', {}), { podResources: [{ name: 'plain', namespace: 'default', containers: [{ ...none, name: 'main' }] }, described] })
       deepEqual(await call('Get', { podName: 'with', podNamespace: 'default' }), { podResources: described })
