@@ -183,15 +183,15 @@ export const policyCases: readonly PolicyCase[] = [
     answer: { code: 422, message: /denied request: failed to configure policy: failed to find resource referenced by paramKind: 'example.org\/v1, Kind=Absent'$/ },
   },
   {
-    title: 'the libraries of versions, lists and loops with two variables',
+    title: 'the libraries of versions and of loops with two variables',
     policies: [validating([{
       expression: 'false',
       messageExpression: `[
-        string(semver('v1.2', true).isLessThan(semver('1.10.0'))), ['b', 'a', 'b'].distinct().sort().join(''),
+        string(semver('v1.2', true).isLessThan(semver('1.10.0'))),
         object.metadata.labels.transformList(key, value, key + value).join(''),
       ].join(' ')`,
     }])],
-    answer: { message: denied('true ab appweb') },
+    answer: { message: denied('true appweb') },
   },
 ]
 

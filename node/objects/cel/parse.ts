@@ -12,6 +12,9 @@ const binary: readonly (readonly string[])[] = [['||'], ['&&'], ['<', '<=', '>='
 
 const reserved: readonly string[] = ['as', 'break', 'const', 'continue', 'else', 'for', 'function', 'if', 'import', 'let', 'loop', 'package', 'namespace', 'return', 'var', 'void', 'while']
 
+/** What an expression can begin with, as the reference lists it. */
+const expressionStarts = "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}"
+
 const largestInt = 2n ** 63n
 const largestUint = 2n ** 64n
 
@@ -36,8 +39,9 @@ class Parser {
 
   whole(): Expression {
     const expression = this.#expression()
-    const rest = this.#peek()
-    return rest.kind === 'end' ? expression : this.#unexpected(rest)
+    const rest = this.#take()
+    if (rest.kind === 'end') return expression
+    return this.#unexpected(rest, '<EOF>', this.#peek().kind === 'end' ? 'extraneous' : 'mismatched')
   }
 
   #peek(): Token {
@@ -70,9 +74,9 @@ class Parser {
     throw new CelProblem(problemAt(this.#text, at, message))
   }
 
-  #unexpected(token: Token, wanted = 'an expression'): never {
+  #unexpected(token: Token, wanted = expressionStarts, sort = 'mismatched'): never {
     const shown = token.kind === 'end' ? '<EOF>' : token.kind === 'constant' ? this.#text.slice(token.at).split(/\s/)[0] : token.text
-    return this.#fail(token.at, `Syntax error: mismatched input '${shown}' expecting ${wanted}`)
+    return this.#fail(token.at, `Syntax error: ${sort} input '${shown}' expecting ${wanted}`)
   }
 
   #expression(): Expression {

@@ -6,6 +6,7 @@ import type {
 } from '../../objects/generated/admissionregistration-v1.ts'
 import { qualifiedName } from '../../objects/names.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import { validateConditions } from '../conditions.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import type { StrategyContext } from '../types.ts'
 import { checkExpression } from './expression-types.ts'
@@ -44,7 +45,7 @@ function checkAnnotation(errors: FieldErrors, annotation: JsonOf<AuditAnnotation
   const field = `${path}.valueExpression`
   if (expression === '') errors.required(field, 'valueExpression is not specified')
   else if (expression.length > valueExpressionBytesMost) errors.required(field, `must not exceed ${valueExpressionBytesMost} bytes in length`)
-  else checkExpression(errors, field, expression, scope, [stringType, nullType])
+  else checkExpression(errors, field, stringIn(annotation, 'valueExpression'), scope, [stringType, nullType])
 }
 
 function checkAnnotations(errors: FieldErrors, policy: Policy, scope: Scope): void {
@@ -62,12 +63,21 @@ function checkAnnotations(errors: FieldErrors, policy: Policy, scope: Scope): vo
   }
 }
 
+/** A path such as `spec.validations[0].expression`. */
+function checkFieldRef(errors: FieldErrors, reference: string, path: string): void {
+  const [first = ''] = reference
+  const code = `U+${(first.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`
+  if (reference === '') errors.required(path)
+  else if (!/[\p{L}\d_.@$["'+-]/u.test(first)) errors.invalid(path, reference, `invalid JSONPath: unrecognized character in action: ${code} '${first}'`)
+}
+
 function checkStatus(errors: FieldErrors, policy: Policy): void {
   for (const [at, warning] of objectsIn(policy, 'status', 'typeChecking', 'expressionWarnings').entries()) {
     const path = `status.typeChecking.expressionWarnings[${at}]`
     if (stringIn(warning, 'warning') === '') errors.required(`${path}.warning`)
-    if (stringIn(warning, 'fieldRef').trim() === '') errors.required(`${path}.fieldRef`)
+    checkFieldRef(errors, stringIn(warning, 'fieldRef').trim(), `${path}.fieldRef`)
   }
+  validateConditions(errors, objectsIn(policy, 'status', 'conditions'), 'status.conditions')
 }
 
 /** Checks a validating policy, or its status. */
