@@ -19,6 +19,14 @@ export interface KnownDifference {
 
 /** The list. */
 export const knownDifferences: readonly KnownDifference[] = [
+  {
+    because: 'meant', reason: 'Of the syntax errors of an expression Shoal names the first; the real parser goes on, and names those that follow from it.',
+    sorts: ['cause'], real: /Syntax error.*\\nERROR: .*Syntax error/, ours: /Syntax error/,
+  },
+  {
+    because: 'newer', reason: "1.34 names the namespace of a webhook's Service if its name is missing, and the other way round.",
+    id: /clientConfig\.service\.name(space)? = /, sorts: ['cause'], where: /clientConfig\.service\.name(space)?$/,
+  },
 ]
 
 /** The entry that explains a difference in the case or story with this id. */
