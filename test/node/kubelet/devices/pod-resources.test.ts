@@ -33,7 +33,7 @@ describe('kubelet / devices / pod resources', () => {
       const described = { name: 'with', namespace: 'default', containers: [{ ...none, name: 'main', devices: [at(0), at(1)] }, { ...none, name: 'beside' }] }
       deepEqual(await call('List', {}), { podResources: [{ name: 'plain', namespace: 'default', containers: [{ ...none, name: 'main' }] }, described] })
       deepEqual(await call('Get', { podName: 'with', podNamespace: 'default' }), { podResources: described })
-      deepEqual(await call('GetAllocatableResources', {}), { ...none, devices: [at(0), at(1), { resourceName: 'example.com/gpu', deviceIds: ['g2'], topology: null }] })
+      deepEqual(await call('GetAllocatableResources', {}), { cpuIds: [], memory: [], devices: [at(0), at(1), { resourceName: 'example.com/gpu', deviceIds: ['g2'], topology: null }] })
       const { podResources } = await old<{ readonly podResources: readonly { readonly containers: readonly object[] }[] }>('List', {})
       deepEqual(podResources[1]?.containers[0], { name: 'main', devices: [{ resourceName: 'example.com/gpu', deviceIds: ['g0'] }, { resourceName: 'example.com/gpu', deviceIds: ['g0'] }] })
       match(await call('Get', { podName: 'other', podNamespace: 'default' }).then(() => '', (error: Error) => error.message), /pod other in namespace default not found/)
