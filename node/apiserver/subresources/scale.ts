@@ -43,7 +43,7 @@ export async function handleScale(rest: Rest, call: Call, definition: ResourceDe
 async function readScale(rest: Rest, definition: ResourceDefinition, namespace: string, name: string): Promise<Answer> {
   await rest.storage.fresh()
   const stored = rest.storage.find(definition, namespace, name)
-  if (stored === undefined) throw notFound({ group: definition.group, resource: `${definition.resource}/scale` }, name)
+  if (stored === undefined) throw notFound(definition, name)
   return { kind: 'value', code: 200, value: scaleOf(definition, rest.storage.decode(definition, stored)) }
 }
 

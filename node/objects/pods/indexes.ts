@@ -5,23 +5,37 @@ import type { Pod } from '../generated/core-v1.ts'
 /** Annotation and label of a Pod that has an index. */
 export const indexKey = 'batch.kubernetes.io/job-completion-index'
 
+/** Indexes without a gap, both ends included. */
+export interface Interval {
+  readonly first: number
+  readonly last: number
+}
+
+/** The intervals of the text, in order and all below `count`; or what is wrong with it. */
+export function parseIntervals(text: string, count: number): readonly Interval[] | string {
+  const intervals: Interval[] = []
+  for (const part of text === '' ? [] : text.split(',')) {
+    const ends = part.split('-')
+    if (ends.length > 2) return `the fragment "${part}" violates the requirement that an index interval can have at most two parts separated by '-'`
+    for (const end of ends) {
+      if (!/^\+?\d+$/.test(end)) return `cannot convert string to integer for index: "${end}"`
+      if (Number(end) >= count) return `too large index: "${end}"`
+    }
+    const [first = 0, last = first] = ends.map(Number)
+    const previous = intervals.at(-1)?.last ?? -1
+    if (ends.length === 2 && last <= first) return `non-increasing order, previous: ${first}, current: ${last}`
+    if (first <= previous) return `non-increasing order, previous: ${previous}, current: ${first}`
+    intervals.push({ first, last })
+  }
+  return intervals
+}
+
 /** The indexes of the text, all below `count`; or what is wrong with it. */
 export function parseIndexes(text: string, count: number): ReadonlySet<number> | string {
+  const intervals = parseIntervals(text, count)
+  if (typeof intervals === 'string') return intervals
   const indexes = new Set<number>()
-  let last = -1
-  for (const part of text === '' ? [] : text.split(',')) {
-    const [first = '', end, ...more] = part.split('-')
-    if (more.length > 0) return `the fragment "${part}" violates the requirement that an index interval can have at most two parts separated by '-'`
-    if (!/^\d+$/.test(first)) return `cannot convert string to integer for index: "${first}"`
-    if (Number(first) >= count) return `too large index: "${first}"`
-    if (Number(first) <= last) return `non-increasing order, previous: ${last}, current: ${first}`
-    const to = end ?? first
-    if (!/^\d+$/.test(to)) return `cannot convert string to integer for index: "${to}"`
-    if (Number(to) >= count) return `too large index: "${to}"`
-    if (end !== undefined && Number(end) <= Number(first)) return `non-increasing order, previous: ${first}, current: ${end}`
-    for (let index = Number(first); index <= Number(to); index++) indexes.add(index)
-    last = Number(to)
-  }
+  for (const { first, last } of intervals) for (let index = first; index <= last; index++) indexes.add(index)
   return indexes
 }
 

@@ -1,5 +1,6 @@
 // Pods: containers that run together on one Node. Admission adds the service account's volume, tolerations and priority;
 // the scheduler's binding sets the Node; the kubelet writes the status.
+import { speaks } from '../../base/releases.ts'
 import { isTrue, numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { name } from '../cells.ts'
 import { defineKind } from '../kind.ts'
@@ -18,11 +19,12 @@ import type { StrategyContext } from '../types.ts'
 
 const defaultGraceSeconds = 30
 
-function validate(errors: FieldErrors, pod: JsonOf<Pod>, old: JsonOf<Pod> | undefined, { subresource }: StrategyContext): void {
+function validate(errors: FieldErrors, pod: JsonOf<Pod>, old: JsonOf<Pod> | undefined, context: StrategyContext): void {
   if (old === undefined) return validateNewPod(errors, pod)
-  switch (subresource) {
+  switch (context.subresource) {
     case 'binding': return
-    case 'status': return validateStatus(errors, pod, old)
+    // An older kubelet knows nothing of these rules.
+    case 'status': return speaks(context, '1.36') ? validateStatus(errors, pod, old) : undefined
     case 'ephemeralcontainers': return validateAddedContainers(errors, pod, old)
     case 'resize': return validateResize(errors, pod, old)
     default: return validatePodUpdate(errors, pod, old)

@@ -1,5 +1,6 @@
 // What the server makes of a Pod before it is checked: what a new one gets, and what each way of changing one leaves as it was.
 import { timestamp } from '../../base/clock.ts'
+import { speaks } from '../../base/releases.ts'
 import { isEqual, listIn, mapField, mapItems, numberIn, objectIn, stringsIn, withDefaults, withFields } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
 import { specOutline } from '../../objects/pods/outline.ts'
@@ -24,11 +25,10 @@ function withOwnValues(term: Keyed, labels: JsonObject): JsonObject {
   return mapField(term, 'labelSelector', (selector) => withFields(selector, { matchExpressions: [...listIn(selector, 'matchExpressions'), ...added] }))
 }
 
-function joinLabelKeys(spec: JsonOf<PodSpec>, labels: JsonObject): JsonOf<PodSpec> {
+function joinAffinityKeys(spec: JsonOf<PodSpec>, labels: JsonObject): JsonOf<PodSpec> {
   const join = (term: JsonObject): JsonObject => withOwnValues(term, labels)
   const joinAll = (terms: JsonObject): JsonObject => mapItems(mapItems(terms, demanded, join), preferred, (one) => mapField(one, 'podAffinityTerm', join))
-  const spreading = mapItems(spec, 'topologySpreadConstraints', join)
-  return mapField(spreading, 'affinity', (affinity) => mapField(mapField(affinity, 'podAffinity', joinAll), 'podAntiAffinity', joinAll))
+  return mapField(spec, 'affinity', (affinity) => mapField(mapField(affinity, 'podAffinity', joinAll), 'podAntiAffinity', joinAll))
 }
 
 function firstStatus(spec: JsonOf<PodSpec>, nowMs: number): JsonObject {
@@ -41,31 +41,22 @@ function firstStatus(spec: JsonOf<PodSpec>, nowMs: number): JsonObject {
   return { ...status, conditions: [gated] }
 }
 
-function prepareNew(pod: JsonOf<Pod>, { nowMs }: StrategyContext): JsonObject {
-  const profiled = withAnnotatedProfiles(objectIn(pod, 'spec'), objectIn(pod, 'metadata', 'annotations'))
-  const spec = joinLabelKeys(profiled, objectIn(pod, 'metadata', 'labels'))
-  return withFields(pod, { metadata: withFields(metadataOf(pod), { generation: 1 }), spec, status: firstStatus(spec, nowMs) })
-}
-
-/** The generation counts the changes of the spec. */
-function withSpec(pod: JsonOf<Pod>, spec: JsonOf<PodSpec>, old: JsonOf<Pod>): JsonObject {
-  if (isEqual(spec, old.spec)) return withFields(pod, { spec })
-  const generation = (numberIn(old, 'metadata', 'generation') ?? 0) + 1
-  return withFields(pod, { metadata: withFields(metadataOf(pod), { generation }), spec })
+function prepareNew(pod: JsonOf<Pod>, context: StrategyContext): JsonObject {
+  const labels = objectIn(pod, 'metadata', 'labels')
+  let spec = joinAffinityKeys(withAnnotatedProfiles(objectIn(pod, 'spec'), objectIn(pod, 'metadata', 'annotations')), labels)
+  if (speaks(context, '1.36')) spec = mapItems(spec, 'topologySpreadConstraints', (constraint) => withOwnValues(constraint, labels))
+  return withFields(pod, { spec, status: firstStatus(spec, context.nowMs) })
 }
 
 /** Of what is sent to a subresource for a part of the spec, nothing counts but that part. */
 function withSpecOnly(pod: JsonOf<Pod>, spec: JsonOf<PodSpec>, old: JsonOf<Pod>): JsonObject {
   const metadata = withFields(metadataOf(old), { managedFields: metadataOf(pod).managedFields, resourceVersion: undefined })
-  return withSpec(withFields(pod, { metadata, status: old.status }), spec, old)
+  return withFields(pod, { metadata, spec, status: old.status })
 }
 
-/** The Pod as it is to be stored. */
-export function preparePod(pod: JsonOf<Pod>, old: JsonOf<Pod> | undefined, context: StrategyContext): JsonObject {
-  if (old === undefined) return prepareNew(pod, context)
+function prepareChange(pod: JsonOf<Pod>, old: JsonOf<Pod>, subresource: string): JsonObject {
   const [spec, before] = [objectIn(pod, 'spec'), objectIn(old, 'spec')]
-  switch (context.subresource) {
-    case 'binding': return pod
+  switch (subresource) {
     case 'status': return withFields(pod, {
       metadata: withFields(metadataOf(pod), { ownerReferences: metadataOf(old).ownerReferences }),
       status: withBothAddresses(completedStatus(objectIn(pod, 'status'), objectIn(old, 'status'))),
@@ -73,6 +64,15 @@ export function preparePod(pod: JsonOf<Pod>, old: JsonOf<Pod> | undefined, conte
     case 'ephemeralcontainers': return withSpecOnly(pod, withFields(before, { ephemeralContainers: spec.ephemeralContainers }), old)
     case 'resize': return withSpecOnly(pod, resizedSpec(spec, before), old)
     // Admission has filled these in, so the file that a client replaces the Pod with does not have them.
-    default: return withSpec(pod, withDefaults(spec, { priority: before.priority, preemptionPolicy: before.preemptionPolicy }), old)
+    default: return withFields(pod, { spec: withDefaults(spec, { priority: before.priority, preemptionPolicy: before.preemptionPolicy }) })
   }
+}
+
+/** The Pod as it is to be stored. Its generation counts the changes of its spec, but for the binding. */
+export function preparePod(pod: JsonOf<Pod>, old: JsonOf<Pod> | undefined, context: StrategyContext): JsonObject {
+  if (context.subresource === 'binding') return pod
+  const prepared = old === undefined ? prepareNew(pod, context) : prepareChange(pod, old, context.subresource)
+  if (!speaks(context, '1.36') || isEqual(prepared.spec, old?.spec)) return prepared
+  const generation = (numberIn(old, 'metadata', 'generation') ?? 0) + 1
+  return withFields(prepared, { metadata: withFields(metadataOf(prepared), { generation }) })
 }

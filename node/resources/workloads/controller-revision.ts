@@ -1,5 +1,6 @@
 // Controller revisions: frozen snapshots of a template that a controller can return to.
-import { isEqual, isTrue, numberIn, objectsIn, stringIn } from '../../objects/access.ts'
+import { has, isTrue, numberIn, objectsIn, stringIn } from '../../objects/access.ts'
+import { isObject } from '../../objects/encoding.ts'
 import { age, name, orNone } from '../cells.ts'
 import { defineKind } from '../kind.ts'
 import type { ControllerRevision } from '../../objects/generated/apps-v1.ts'
@@ -17,7 +18,9 @@ export const controllerRevisions = defineKind({
   definition: 'io.k8s.api.apps.v1.ControllerRevision',
   validate: (errors, object, old) => {
     errors.nonNegative('revision', numberIn(object, 'revision'))
-    if (old !== undefined && !isEqual(object.data, old.data)) errors.invalid('data', object.data, 'field is immutable')
+    if (old !== undefined) errors.immutable('data', object.data, old.data)
+    else if (!has(object, 'data')) errors.required('data', 'data is mandatory')
+    else if (!isObject(object.data)) errors.required('data', 'data must be a valid JSON object')
   },
   cells: (object, nowMs) => [name(object), controllerCell(object), numberIn(object, 'revision') ?? 0, age(object, nowMs)],
 })

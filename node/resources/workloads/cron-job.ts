@@ -4,15 +4,16 @@ import { isTimeZone, parseSchedule } from '../../objects/cron.ts'
 import { tooLong } from '../../objects/names.ts'
 import { ageCell } from '../../objects/times.ts'
 import { age, containerCells, name, orNone, selectorCell } from '../cells.ts'
-import { verbatim } from '../field-errors.ts'
-import { validateJobSpec } from './job-spec.ts'
 import { defineKind } from '../kind.ts'
 import { cronJobNameMost } from '../limits.ts'
 import { templateDefaults } from '../pod/defaults.ts'
-import type { FieldErrors } from '../field-errors.ts'
+import { jobSpecWarnings, validateJobSpec } from './job-spec.ts'
+import { isNewGeneration, ownerNameWarnings, shownSelector } from './workload.ts'
 import type { CronJob, CronJobSpec } from '../../objects/generated/batch-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import type { FieldErrors } from '../field-errors.ts'
+import type { StrategyContext } from '../types.ts'
 
 function defaults(object: JsonOf<CronJob>): JsonObject {
   return mapField(object, 'spec', (given) => {
@@ -24,9 +25,9 @@ function defaults(object: JsonOf<CronJob>): JsonObject {
 function validateSchedule(errors: FieldErrors, spec: JsonOf<CronJobSpec>): void {
   const schedule = stringIn(spec, 'schedule')
   if (schedule === '') return errors.required('spec.schedule')
-  if (schedule.includes('TZ')) return errors.invalid('spec.schedule', schedule, 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead')
-  const parsed = parseSchedule(schedule, 'UTC')
+  const parsed = parseSchedule(schedule.replace(/^(?:CRON_)?TZ=\S* +/, ''), 'UTC')
   if (!parsed.ok) errors.invalid('spec.schedule', schedule, parsed.message)
+  if (schedule.includes('TZ')) errors.invalid('spec.schedule', schedule, 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead')
 }
 
 function validateZone(errors: FieldErrors, spec: JsonOf<CronJobSpec>): void {
@@ -37,7 +38,8 @@ function validateZone(errors: FieldErrors, spec: JsonOf<CronJobSpec>): void {
   else if (!isTimeZone(zone)) errors.invalid('spec.timeZone', zone, `unknown time zone ${zone}`)
 }
 
-function validate(errors: FieldErrors, object: JsonOf<CronJob>, old: JsonOf<CronJob> | undefined): void {
+function validate(errors: FieldErrors, object: JsonOf<CronJob>, old: JsonOf<CronJob> | undefined, { subresource }: StrategyContext): void {
+  if (subresource === 'status') return
   const spec = objectIn(object, 'spec')
   const template = objectIn(spec, 'jobTemplate', 'spec')
   // A Job's name is the CronJob's with a number of ten digits, and names a label.
@@ -47,8 +49,14 @@ function validate(errors: FieldErrors, object: JsonOf<CronJob>, old: JsonOf<Cron
   validateZone(errors, spec)
   errors.oneOf('spec.concurrencyPolicy', stringIn(spec, 'concurrencyPolicy'), ['Allow', 'Forbid', 'Replace'])
   validateJobSpec(errors, template, 'spec.jobTemplate.spec')
-  if (isTrue(template, 'manualSelector')) errors.notSupported('spec.jobTemplate.spec.manualSelector', verbatim('true'), ['nil', 'false'])
+  if (has(template, 'selector')) errors.invalid('spec.jobTemplate.spec.selector', shownSelector(template), '`selector` will be auto-generated')
+  if (isTrue(template, 'manualSelector')) errors.notSupported('spec.jobTemplate.spec.manualSelector', true, ['nil', 'false'])
   for (const field of ['successfulJobsHistoryLimit', 'failedJobsHistoryLimit'] as const) errors.nonNegative(`spec.${field}`, numberIn(spec, field))
+}
+
+function warnings(object: JsonOf<CronJob>, old: JsonOf<CronJob> | undefined): readonly string[] {
+  const ofJobs = isNewGeneration(object, old) ? jobSpecWarnings(objectIn(object, 'spec', 'jobTemplate', 'spec'), 'spec.jobTemplate.spec') : []
+  return [...ownerNameWarnings(object, old), ...ofJobs]
 }
 
 function cells(object: JsonOf<CronJob>, nowMs: number): ReturnType<Parameters<typeof defineKind>[0]['cells']> {
@@ -67,5 +75,6 @@ export const cronJobs = defineKind({
   hasGeneration: true,
   defaults,
   validate,
+  warnings,
   cells,
 })

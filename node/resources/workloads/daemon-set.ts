@@ -1,15 +1,19 @@
 // Daemon sets: one Pod on every node that fits. Source: Kubernetes concepts, DaemonSet.
-import { has, isEqual, mapField, numberIn, objectIn, stringIn, valueIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
+import { isEqual, mapField, numberIn, objectIn, stringIn, valueIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
 import { age, containerCells, labelsCell, name, selectorCell } from '../cells.ts'
-import { goIntOrString, verbatim } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
 import { templateDefaults } from '../pod/defaults.ts'
-import { percentOf, validateIntOrPercent, validateSelectorAndTemplate } from './workload.ts'
-import type { FieldErrors } from '../field-errors.ts'
+import { validatePodTemplate } from '../pod/validate.ts'
+import {
+  type Counts, isZero, shownStrategy, templateWarnings, validateAtMostAll, validateCounts, validateIntOrPercent, validateLongRunning, validateSelected,
+  validateSelector, validateSelectorKept,
+} from './workload.ts'
 import type { DaemonSet, DaemonSetStatus, DaemonSetUpdateStrategy } from '../../objects/generated/apps-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import type { FieldErrors } from '../field-errors.ts'
+import type { StrategyContext } from '../types.ts'
 
 function defaults(set: JsonOf<DaemonSet>): JsonObject {
   return mapField(templateDefaults(set), 'spec', (given) => {
@@ -24,39 +28,43 @@ function defaults(set: JsonOf<DaemonSet>): JsonObject {
 
 const generationKey = 'deprecated.daemonset.template.generation'
 
-/** Counts changes of the template in the annotation that old clients read. */
+/** Counts changes of the template in the annotation that old clients read. A new set may begin at any count. */
 function prepare(set: JsonOf<DaemonSet>, old: JsonOf<DaemonSet> | undefined): JsonObject {
-  const before = old === undefined ? 0 : Number(stringIn(old, 'metadata', 'annotations', generationKey))
-  const isChanged = old === undefined || !isEqual(valueIn(set, 'spec', 'template'), valueIn(old, 'spec', 'template'))
-  const annotations = { ...objectIn(set, 'metadata', 'annotations'), [generationKey]: String(before + (isChanged ? 1 : 0)) }
+  const stated = Number(stringIn(old ?? set, 'metadata', 'annotations', generationKey))
+  const before = Number.isSafeInteger(stated) ? stated : 0
+  const isChanged = old !== undefined && !isEqual(valueIn(set, 'spec', 'template'), valueIn(templateDefaults(old), 'spec', 'template'))
+  const annotations = { ...objectIn(set, 'metadata', 'annotations'), [generationKey]: String(Math.max(1, before + (isChanged ? 1 : 0))) }
   return withFields(set, { metadata: withFields(metadataOf(set), { annotations }) })
 }
 
-const isNothing = (value: unknown): boolean => value === undefined || value === 0 || value === '0%'
-
 function validateStrategy(errors: FieldErrors, strategy: JsonOf<DaemonSetUpdateStrategy>): void {
   const type = stringIn(strategy, 'type')
-  const rolling = objectIn(strategy, 'rollingUpdate')
-  const path = 'spec.updateStrategy.rollingUpdate'
   if (type === 'OnDelete') return
-  if (type !== 'RollingUpdate') {
-    errors.notSupported('spec.updateStrategy', verbatim(`apps.DaemonSetUpdateStrategy{Type:${JSON.stringify(type)}, RollingUpdate:(*apps.RollingUpdateDaemonSet)(nil)}`), ['RollingUpdate', 'OnDelete'])
-    return
-  }
-  if (!has(strategy, 'rollingUpdate')) return errors.required(path)
-  const [unavailable, surge] = [valueIn(rolling, 'maxUnavailable'), valueIn(rolling, 'maxSurge')]
-  validateIntOrPercent(errors, unavailable, `${path}.maxUnavailable`)
-  validateIntOrPercent(errors, surge, `${path}.maxSurge`)
-  if (isNothing(unavailable) && isNothing(surge)) errors.required(`${path}.maxUnavailable`, 'cannot be 0 when maxSurge is 0')
-  if (!isNothing(unavailable) && !isNothing(surge)) errors.invalid(`${path}.maxSurge`, verbatim(goIntOrString(surge)), 'may not be set when maxUnavailable is non-zero')
-  for (const [field, value] of [['maxUnavailable', unavailable], ['maxSurge', surge]] as const) {
-    if ((percentOf(value) ?? 0) > 100) errors.invalid(`${path}.${field}`, verbatim(goIntOrString(value)), 'must not be greater than 100%')
-  }
+  if (type !== 'RollingUpdate') return errors.notSupported('spec.updateStrategy', shownStrategy(strategy), ['RollingUpdate', 'OnDelete'])
+  const path = 'spec.updateStrategy.rollingUpdate'
+  const rolling = objectIn(strategy, 'rollingUpdate')
+  const fields = ['maxUnavailable', 'maxSurge'] as const
+  for (const field of fields) validateIntOrPercent(errors, rolling[field], `${path}.${field}`)
+  for (const field of fields) validateAtMostAll(errors, rolling[field], `${path}.${field}`)
+  const given = fields.filter((field) => !isZero(rolling[field]))
+  if (given.length === 0) errors.required(`${path}.maxUnavailable`, 'cannot be 0 when maxSurge is 0')
+  if (given.length === 2) errors.invalid(`${path}.maxSurge`, rolling.maxSurge, 'may not be set when maxUnavailable is non-zero')
 }
 
-function validate(errors: FieldErrors, object: JsonOf<DaemonSet>, old: JsonOf<DaemonSet> | undefined): void {
+const counts: Counts<keyof DaemonSetStatus> = {
+  all: [
+    'currentNumberScheduled', 'numberMisscheduled', 'desiredNumberScheduled', 'numberReady', 'observedGeneration', 'updatedNumberScheduled',
+    'numberAvailable', 'numberUnavailable', 'collisionCount',
+  ],
+}
+
+function validate(errors: FieldErrors, object: JsonOf<DaemonSet>, old: JsonOf<DaemonSet> | undefined, { subresource }: StrategyContext): void {
+  if (subresource === 'status') return validateCounts(errors, object, old, counts)
   const spec = objectIn(object, 'spec')
-  validateSelectorAndTemplate(errors, spec, old, 'daemonset')
+  if (old !== undefined) validateSelectorKept(errors, spec, objectIn(old, 'spec'))
+  if (validateSelector(errors, spec, 'daemonset')) validateSelected(errors, spec)
+  validatePodTemplate(errors, objectIn(spec, 'template'), 'spec.template')
+  validateLongRunning(errors, objectIn(spec, 'template'), 'DaemonSet')
   errors.nonNegative('spec.minReadySeconds', numberIn(spec, 'minReadySeconds'))
   validateStrategy(errors, objectIn(spec, 'updateStrategy'))
   errors.nonNegative('spec.revisionHistoryLimit', numberIn(spec, 'revisionHistoryLimit'))
@@ -70,6 +78,7 @@ export const daemonSets = defineKind({
   defaults,
   prepare: (object, old, context) => (context.subresource === 'status' ? object : prepare(object, old)),
   validate,
+  warnings: templateWarnings,
   cells: (object, nowMs) => {
     const count = (field: keyof DaemonSetStatus): number => numberIn(object, 'status', field) ?? 0
     return [

@@ -1,14 +1,14 @@
 // Deployments: how many Pods of a template there should be, and how a change of the template is rolled out.
 import { has, mapField, numberIn, objectIn, stringIn, valueIn, withDefaults } from '../../objects/access.ts'
 import { age, containerCells, name, selectorCell } from '../cells.ts'
-import { goIntOrString, verbatim } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
 import { templateDefaults } from '../pod/defaults.ts'
-import { percentOf, validateIntOrPercent, validateSelectorAndTemplate } from './workload.ts'
-import type { FieldErrors } from '../field-errors.ts'
+import { type Counts, isZero, ownerWarnings, shownStrategy, validateAtMostAll, validateCounts, validateIntOrPercent, validateReplicated, validateSelectorKept } from './workload.ts'
 import type { Deployment, DeploymentStatus, DeploymentStrategy } from '../../objects/generated/apps-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import type { FieldErrors } from '../field-errors.ts'
+import type { StrategyContext } from '../types.ts'
 
 function defaults(deployment: JsonOf<Deployment>): JsonObject {
   return mapField(templateDefaults(deployment), 'spec', (given) => {
@@ -23,30 +23,30 @@ function defaults(deployment: JsonOf<Deployment>): JsonObject {
 
 function validateStrategy(errors: FieldErrors, strategy: JsonOf<DeploymentStrategy>): void {
   const type = stringIn(strategy, 'type')
-  const rolling = objectIn(strategy, 'rollingUpdate')
-  if (type === 'Recreate') {
-    if (has(strategy, 'rollingUpdate')) errors.forbidden('spec.strategy.rollingUpdate', "may not be specified when strategy `type` is 'Recreate'")
-    return
-  }
-  if (type !== 'RollingUpdate') {
-    errors.notSupported('spec.strategy', verbatim(`apps.DeploymentStrategy{Type:${JSON.stringify(type)}, RollingUpdate:(*apps.RollingUpdateDeployment)(nil)}`), ['Recreate', 'RollingUpdate'])
-    return
-  }
   const path = 'spec.strategy.rollingUpdate'
-  const unavailable = valueIn(rolling, 'maxUnavailable')
-  validateIntOrPercent(errors, unavailable, `${path}.maxUnavailable`)
-  validateIntOrPercent(errors, valueIn(rolling, 'maxSurge'), `${path}.maxSurge`)
-  const isZero = (value: unknown): boolean => value === 0 || value === '0%'
-  if (isZero(unavailable) && isZero(valueIn(rolling, 'maxSurge'))) {
-    errors.invalid(`${path}.maxUnavailable`, verbatim(goIntOrString(unavailable)), 'may not be 0 when `maxSurge` is 0')
+  if (type === 'Recreate') {
+    if (has(strategy, 'rollingUpdate')) errors.forbidden(path, "may not be specified when strategy `type` is 'Recreate'")
+    return
   }
-  if ((percentOf(unavailable) ?? 0) > 100) errors.invalid(`${path}.maxUnavailable`, verbatim(goIntOrString(unavailable)), 'must not be greater than 100%')
+  if (type !== 'RollingUpdate') return errors.notSupported('spec.strategy', shownStrategy(strategy), ['Recreate', 'RollingUpdate'])
+  const { maxUnavailable, maxSurge } = objectIn(strategy, 'rollingUpdate')
+  validateIntOrPercent(errors, maxUnavailable, `${path}.maxUnavailable`)
+  validateIntOrPercent(errors, maxSurge, `${path}.maxSurge`)
+  if (isZero(maxUnavailable) && isZero(maxSurge)) errors.invalid(`${path}.maxUnavailable`, maxUnavailable, 'may not be 0 when `maxSurge` is 0')
+  validateAtMostAll(errors, maxUnavailable, `${path}.maxUnavailable`)
 }
 
-function validate(errors: FieldErrors, object: JsonOf<Deployment>, old: JsonOf<Deployment> | undefined): void {
+const counts: Counts<keyof DeploymentStatus> = {
+  all: ['observedGeneration', 'replicas', 'updatedReplicas', 'readyReplicas', 'availableReplicas', 'unavailableReplicas', 'terminatingReplicas', 'collisionCount'],
+  parts: ['updatedReplicas', 'readyReplicas', 'availableReplicas'],
+  ready: 'readyReplicas',
+}
+
+function validate(errors: FieldErrors, object: JsonOf<Deployment>, old: JsonOf<Deployment> | undefined, { subresource }: StrategyContext): void {
+  if (subresource === 'status') return validateCounts(errors, object, old, counts)
   const spec = objectIn(object, 'spec')
   errors.nonNegative('spec.replicas', numberIn(spec, 'replicas'))
-  validateSelectorAndTemplate(errors, spec, old, 'deployment')
+  validateReplicated(errors, spec)
   validateStrategy(errors, objectIn(spec, 'strategy'))
   const minReady = numberIn(spec, 'minReadySeconds') ?? 0
   errors.nonNegative('spec.minReadySeconds', minReady)
@@ -54,6 +54,7 @@ function validate(errors: FieldErrors, object: JsonOf<Deployment>, old: JsonOf<D
   const deadline = numberIn(spec, 'progressDeadlineSeconds')
   errors.nonNegative('spec.progressDeadlineSeconds', deadline)
   if (deadline !== undefined && deadline <= minReady) errors.invalid('spec.progressDeadlineSeconds', deadline, 'must be greater than minReadySeconds')
+  if (old !== undefined) validateSelectorKept(errors, spec, objectIn(old, 'spec'))
 }
 
 export const deployments = defineKind({
@@ -65,6 +66,7 @@ export const deployments = defineKind({
   countsAnnotations: true,
   defaults,
   validate,
+  warnings: ownerWarnings,
   cells: (object, nowMs) => {
     const count = (field: keyof DeploymentStatus): number => numberIn(object, 'status', field) ?? 0
     const ready = `${count('readyReplicas')}/${numberIn(object, 'spec', 'replicas') ?? 0}`

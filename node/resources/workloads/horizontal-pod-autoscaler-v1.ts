@@ -5,14 +5,14 @@
 import { has, listIn, numberIn, objectIn, objectsIn, stringIn, valueIn, withFields } from '../../objects/access.ts'
 import { decodeTyped } from '../../objects/decode.ts'
 import { isObject, metadataOf } from '../../objects/encoding.ts'
-import { horizontalPodAutoscalers } from './horizontal-pod-autoscaler.ts'
 import { defineKind } from '../kind.ts'
+import { horizontalPodAutoscalers } from './horizontal-pod-autoscaler.ts'
 import type { HorizontalPodAutoscalerSpec as FirstSpec, HorizontalPodAutoscalerStatus as FirstStatus } from '../../objects/generated/autoscaling-v1.ts'
 import type { HorizontalPodAutoscalerBehavior, HorizontalPodAutoscalerSpec, HorizontalPodAutoscalerStatus, MetricSpec, MetricStatus } from '../../objects/generated/autoscaling-v2.ts'
+import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { ResourceDefinition } from '../types.ts'
-import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 
 const annotation = (name: string): string => `autoscaling.alpha.kubernetes.io/${name}`
 const [metricsKey, statusesKey, conditionsKey, behaviorKey] = [annotation('metrics'), annotation('current-metrics'), annotation('conditions'), annotation('behavior')]
@@ -109,7 +109,7 @@ function behaviorOf(object: JsonObject): JsonObject {
   return isObject(behavior) && Object.keys(behavior).length > 0 ? typed('Spec', { behavior }) : {}
 }
 
-const rulesFields = ['stabilizationWindowSeconds', 'selectPolicy', 'policies']
+const rulesFields = ['stabilizationWindowSeconds', 'selectPolicy', 'policies', 'tolerance']
 const policyFields = ['type', 'value', 'periodSeconds']
 const ordered = (object: JsonObject, names: readonly string[]): JsonObject => Object.fromEntries(names.map((name) => [name, object[name] ?? null]))
 

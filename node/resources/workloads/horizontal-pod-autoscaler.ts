@@ -3,16 +3,16 @@
 import { has, listIn, mapField, numberIn, objectIn, objectsIn, stringIn, withDefaults } from '../../objects/access.ts'
 import { quantity } from '../../objects/quantity.ts'
 import { age, name } from '../cells.ts'
-import { goQuantity, verbatim } from '../field-errors.ts'
+import { checkWord } from '../field-checks.ts'
 import { defineKind } from '../kind.ts'
-import type { FieldErrors } from '../field-errors.ts'
-import type { ExternalMetricSource, HPAScalingRules, HorizontalPodAutoscaler, MetricSpec, MetricStatus, MetricTarget, ObjectMetricSource, PodsMetricSource } from '../../objects/generated/autoscaling-v2.ts'
+import { sourceFields, validateMetric, validateReference } from './autoscaler-metrics.ts'
+import { validateCounts } from './workload.ts'
+import type { HPAScalingRules, HorizontalPodAutoscaler, MetricSpec, MetricStatus } from '../../objects/generated/autoscaling-v2.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import type { FieldErrors } from '../field-errors.ts'
+import type { StrategyContext } from '../types.ts'
 
-/** The field of a metric that its type names. */
-const sourceFields: { readonly [type: string]: Exclude<keyof MetricSpec, 'type'> } = { Resource: 'resource', ContainerResource: 'containerResource', Pods: 'pods', Object: 'object', External: 'external' }
-const sourceTypes = ['ContainerResource', 'External', 'Object', 'Pods', 'Resource']
 const windowMostSeconds = 3_600
 const periodMostSeconds = 1_800
 const cellsShown = 2
@@ -33,62 +33,11 @@ function defaults(object: JsonOf<HorizontalPodAutoscaler>): JsonObject {
   })
 }
 
-function validateTarget(errors: FieldErrors, target: JsonOf<MetricTarget>, path: string): void {
-  const type = stringIn(target, 'type')
-  if (type === '') errors.required(`${path}.type`, 'must specify a metric target type')
-  else if (!['Utilization', 'Value', 'AverageValue'].includes(type)) errors.invalid(`${path}.type`, type, 'must be either Utilization, Value, or AverageValue')
-  for (const field of ['value', 'averageValue'] as const) {
-    const text = stringIn(target, field)
-    if (text !== '' && quantity(text).nanos <= 0n) errors.invalid(`${path}.${field}`, verbatim(goQuantity(text)), 'must be positive')
-  }
-  const utilization = numberIn(target, 'averageUtilization')
-  if (utilization !== undefined && utilization < 1) errors.invalid(`${path}.averageUtilization`, utilization, 'must be greater than 0')
-}
-
-/** Metrics that others must serve: a name, an object for Object, and a target that fits. */
-function validateForeign(errors: FieldErrors, type: string, source: JsonOf<ObjectMetricSource | PodsMetricSource | ExternalMetricSource>, path: string): void {
-  if (type === 'Object') for (const field of ['kind', 'name']) if (stringIn(source, 'describedObject', field) === '') errors.required(`${path}.describedObject.${field}`)
-  if (stringIn(source, 'metric', 'name') === '') errors.required(`${path}.metric.name`, 'must specify a metric name')
-  const hasAverage = has(source, 'target', 'averageValue')
-  if (type === 'Pods') {
-    if (!hasAverage) errors.required(`${path}.target.averageValue`, 'must specify a positive target averageValue')
-  } else if (!hasAverage && !has(source, 'target', 'value')) errors.required(`${path}.target.averageValue`, 'must set either a target value for metric or a per-pod target')
-}
-
-function validateMetric(errors: FieldErrors, metric: JsonOf<MetricSpec>, path: string): void {
-  const type = stringIn(metric, 'type')
-  const field = sourceFields[type]
-  if (type === '') errors.required(`${path}.type`, 'must specify a metric source type')
-  if (field === undefined) {
-    // The reference says it twice: of the type, and of what the type should name.
-    if (type !== '') for (let times = 0; times < 2; times++) errors.notSupported(`${path}.type`, type, sourceTypes)
-    return
-  }
-  if (!has(metric, field)) errors.required(`${path}.${field}`, 'must populate information for the given metric source')
-  for (const other of Object.values(sourceFields)) {
-    if (other !== field && has(metric, other)) errors.forbidden(`${path}.${other}`, 'must populate the given metric source only')
-  }
-  const source = objectIn(metric, field)
-  if (!has(metric, field)) return
-  const target = objectIn(source, 'target')
-  validateTarget(errors, target, `${path}.${field}.target`)
-  if (field !== 'resource' && field !== 'containerResource') {
-    validateForeign(errors, type, objectIn(metric, field), `${path}.${field}`)
-    return
-  }
-  if (stringIn(source, 'name') === '') errors.required(`${path}.${field}.name`, 'must specify a resource name')
-  if (type === 'ContainerResource' && stringIn(source, 'container') === '') errors.required(`${path}.${field}.container`, 'must specify a container')
-  const [hasRate, hasValue] = [has(target, 'averageUtilization'), has(target, 'averageValue')]
-  if (!hasRate && !hasValue) errors.required(`${path}.${field}.target.averageUtilization`, 'must set either a target raw value or a target utilization')
-  if (hasRate && hasValue) errors.forbidden(`${path}.${field}.target.averageValue`, 'may not set both a target raw value and a target utilization')
-}
-
 function validateRules(errors: FieldErrors, rules: JsonOf<HPAScalingRules>, path: string): void {
   const windowSeconds = numberIn(rules, 'stabilizationWindowSeconds')
   if (windowSeconds !== undefined && windowSeconds < 0) errors.invalid(`${path}.stabilizationWindowSeconds`, windowSeconds, 'must be greater than or equal to zero')
   if (windowSeconds !== undefined && windowSeconds > windowMostSeconds) errors.invalid(`${path}.stabilizationWindowSeconds`, windowSeconds, `must be less than or equal to ${windowMostSeconds}`)
-  const select = stringIn(rules, 'selectPolicy')
-  if (!['Max', 'Min', 'Disabled'].includes(select)) errors.notSupported(`${path}.selectPolicy`, select, ['Disabled', 'Max', 'Min'])
+  checkWord(errors, `${path}.selectPolicy`, rules.selectPolicy, ['Disabled', 'Max', 'Min'])
   const policies = objectsIn(rules, 'policies')
   if (policies.length === 0) errors.required(`${path}.policies`, 'must specify at least one Policy')
   for (const [at, policy] of policies.entries()) {
@@ -101,19 +50,20 @@ function validateRules(errors: FieldErrors, rules: JsonOf<HPAScalingRules>, path
     if (periodSeconds <= 0) errors.invalid(`${place}.periodSeconds`, periodSeconds, 'must be greater than zero')
     if (periodSeconds > periodMostSeconds) errors.invalid(`${place}.periodSeconds`, periodSeconds, `must be less than or equal to ${periodMostSeconds}`)
   }
+  const tolerance = stringIn(rules, 'tolerance')
+  if (tolerance !== '' && quantity(tolerance).nanos < 0n) errors.invalid(`${path}.tolerance`, tolerance, 'must be greater than or equal to 0')
 }
 
-function validate(errors: FieldErrors, object: JsonOf<HorizontalPodAutoscaler>): void {
+function validate(errors: FieldErrors, object: JsonOf<HorizontalPodAutoscaler>, old: JsonObject | undefined, { subresource }: StrategyContext): void {
+  if (subresource === 'status') return validateCounts(errors, object, old, { all: ['currentReplicas', 'desiredReplicas'] })
   const spec = objectIn(object, 'spec')
   const [least, most] = [numberIn(spec, 'minReplicas') ?? 1, numberIn(spec, 'maxReplicas') ?? 0]
   if (least < 1) errors.invalid('spec.minReplicas', least, 'must be greater than or equal to 1')
   if (most < 1) errors.invalid('spec.maxReplicas', most, 'must be greater than 0')
   if (most < least) errors.invalid('spec.maxReplicas', most, 'must be greater than or equal to `minReplicas`')
-  for (const field of ['kind', 'name'] as const) {
-    const text = stringIn(spec, 'scaleTargetRef', field)
-    if (text === '') errors.required(`spec.scaleTargetRef.${field}`)
-    else if (text.includes('/')) errors.invalid(`spec.scaleTargetRef.${field}`, text, "may not contain '/'")
-  }
+  // Of the core group, only replication controllers scale.
+  const target = objectIn(spec, 'scaleTargetRef')
+  validateReference(errors, target, 'spec.scaleTargetRef', target.kind !== 'ReplicationController')
   for (const [at, metric] of objectsIn(spec, 'metrics').entries()) validateMetric(errors, metric, `spec.metrics[${at}]`)
   const sources = objectsIn(spec, 'metrics').map((metric) => stringIn(metric, 'type'))
   if (least === 0 && !sources.includes('Object') && !sources.includes('External')) errors.forbidden('spec.metrics', 'must specify at least one Object or External metric to support scaling to zero replicas')
@@ -123,7 +73,7 @@ function validate(errors: FieldErrors, object: JsonOf<HorizontalPodAutoscaler>):
 
 function targetText(metric: JsonOf<MetricSpec>, status: JsonOf<MetricStatus> | undefined): string {
   const type = stringIn(metric, 'type')
-  const field = sourceFields[type] ?? 'resource'
+  const field = sourceFields.get(type) ?? 'resource'
   const target = objectIn(metric, field, 'target')
   const current = objectIn(status ?? {}, field, 'current')
   const isResource = type === 'Resource' || type === 'ContainerResource'

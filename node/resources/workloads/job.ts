@@ -1,20 +1,23 @@
 // Jobs: Pods that run until enough of them have succeeded. The server makes selector and labels itself, so that two Jobs
 // of one template never count each other's Pods. Source: Kubernetes concepts, Jobs.
-import { has, isEqual, isTrue, mapField, mapItems, numberIn, objectIn, objectsIn, stringIn, valueIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
+import { speaks } from '../../base/releases.ts'
+import { has, isTrue, mapField, mapItems, numberIn, objectIn, objectsIn, stringIn, valueIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
 import { dnsLabel } from '../../objects/names.ts'
-import { shortDuration, timeMs } from '../../objects/times.ts'
 import { matchesLabels, selectorOf } from '../../objects/selector.ts'
+import { shortDuration, timeMs } from '../../objects/times.ts'
 import { age, containerCells, name, selectorCell } from '../cells.ts'
-import { goStringMap, verbatim } from '../field-errors.ts'
-import { validateJobSpec } from './job-spec.ts'
+import { FieldErrors, goStringMap, verbatim } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
-import { goSelector, validateLabelSelector } from '../label-selectors.ts'
 import { templateDefaults } from '../pod/defaults.ts'
-import type { FieldErrors } from '../field-errors.ts'
+import { jobSpecWarnings, validateJobSpec } from './job-spec.ts'
+import { holds, validateJobStatus } from './job-status.ts'
+import { validateJobChange } from './job-update.ts'
+import { isNewGeneration, ownerNameWarnings, shownSelector, validateSelected, validateSelector } from './workload.ts'
 import type { Job, JobSpec } from '../../objects/generated/batch-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import type { StrategyContext } from '../types.ts'
 
 const unlimited = 2 ** 31 - 1
 
@@ -40,29 +43,39 @@ export function generatedLabels(uid: string, job: string): JsonObject {
 
 const uidLabel = 'batch.kubernetes.io/controller-uid'
 
-/** Gives a new Job its selector and its template's labels, unless the user takes care of them. */
-function prepare(job: JsonOf<Job>, old: JsonOf<Job> | undefined): JsonObject {
-  if (old !== undefined) return job
-  const isManual = isTrue(job, 'spec', 'manualSelector')
+/** A new Job's spec with its selector and its template's labels. What the user has set otherwise is left, to be refused. */
+function withSelector(spec: JsonOf<JobSpec>, job: JsonOf<Job>): JsonObject {
   const uid = stringIn(job, 'metadata', 'uid')
-  const selected = isManual ? job : mapField(job, 'spec', (spec) => {
-    const template = objectIn(spec, 'template')
-    const metadata = withFields({ creationTimestamp: null, ...metadataOf(template) }, { labels: { ...objectIn(template, 'metadata', 'labels'), ...generatedLabels(uid, name(job)) } })
-    const selector = withFields(objectIn(spec, 'selector'), { matchLabels: { ...objectIn(spec, 'selector', 'matchLabels'), [uidLabel]: uid } })
-    return withFields(spec, { selector, template: withFields(template, { metadata }) })
-  })
-  const labels = objectIn(selected, 'spec', 'template', 'metadata', 'labels')
-  if (has(job, 'metadata', 'labels') || Object.keys(labels).length === 0) return selected
-  return mapField(selected, 'metadata', (metadata) => withFields(metadata, { labels }))
+  const [stated, generated] = [objectIn(spec, 'template', 'metadata', 'labels'), generatedLabels(uid, name(job))]
+  // Nobody would hear of it if the Jobs of a CronJob were refused.
+  const isScheduled = objectsIn(job, 'metadata', 'ownerReferences').some(({ kind }) => kind === 'CronJob')
+  const labels = isScheduled ? { ...stated, ...generated } : { ...generated, ...stated }
+  const selector = withFields(objectIn(spec, 'selector'), { matchLabels: { [uidLabel]: uid, ...objectIn(spec, 'selector', 'matchLabels') } })
+  const template = objectIn(spec, 'template')
+  return withFields(spec, { selector, template: withFields(template, { metadata: withFields(metadataOf(template), { labels }) }) })
 }
 
-function validateSelector(errors: FieldErrors, job: JsonOf<Job>): void {
+/** A Job without labels has those of its template. */
+function prepare(job: JsonOf<Job>, old: JsonOf<Job> | undefined): JsonObject {
+  const needsSelector = old === undefined && !isTrue(job, 'spec', 'manualSelector')
+  const selected = needsSelector ? mapField(job, 'spec', (spec) => withSelector(spec, job)) : job
+  const labels = valueIn(selected, 'spec', 'template', 'metadata', 'labels')
+  return mapField(selected, 'metadata', (metadata) => withDefaults(metadata, { labels }))
+}
+
+/** Unless the user takes care of them, selector and labels are those that tell this Job's Pods from all others. */
+function validateGenerated(errors: FieldErrors, job: JsonOf<Job>): void {
   const spec = objectIn(job, 'spec')
-  const selector = objectIn(spec, 'selector')
-  const generated = { matchLabels: { [uidLabel]: stringIn(job, 'metadata', 'uid') } }
-  if (has(spec, 'selector') && !isTrue(spec, 'manualSelector') && !isEqual(selector, generated)) {
-    errors.invalid('spec.selector', verbatim(goSelector(selector)), '`selector` not auto-generated')
+  if (isTrue(spec, 'manualSelector') || !has(spec, 'selector')) return
+  const labels = objectIn(spec, 'template', 'metadata', 'labels')
+  const generated = generatedLabels(stringIn(job, 'metadata', 'uid'), name(job))
+  for (const [key, value] of Object.entries(generated)) {
+    const [path, demand] = [`spec.template.metadata.labels[${key}]`, `must be '${String(value)}'`]
+    if (labels[key] === undefined) errors.required(path, demand)
+    else if (labels[key] !== value) errors.invalid(path, verbatim(goStringMap(labels)), demand)
   }
+  if (!validateSelector(new FieldErrors(), spec) || matchesLabels(selectorOf(spec.selector), generated)) return
+  errors.invalid('spec.selector', shownSelector(spec), '`selector` not auto-generated')
 }
 
 /** The Pods of an Indexed Job have its name and their index as their hostnames. */
@@ -73,50 +86,26 @@ function validateHostnames(errors: FieldErrors, job: JsonOf<Job>): void {
   if (dnsLabel(longest).length > 0) errors.invalid('metadata.name', name(job), `will not able to create pod with invalid DNS label: ${longest}`)
 }
 
-function validateSelected(errors: FieldErrors, spec: JsonOf<JobSpec>): void {
+function validate(errors: FieldErrors, job: JsonOf<Job>, old: JsonOf<Job> | undefined, context: StrategyContext): void {
+  if (context.subresource === 'status') {
+    // The controller of an older peer knows nothing of these rules.
+    if (old !== undefined && speaks(context, '1.36')) validateJobStatus(errors, job, old)
+    return
+  }
+  const spec = objectIn(job, 'spec')
+  validateGenerated(errors, job)
+  validateJobSpec(errors, spec, 'spec')
   if (!has(spec, 'selector')) errors.required('spec.selector')
-  else validateLabelSelector(errors, objectIn(spec, 'selector'), 'spec.selector')
-  const labels = objectIn(spec, 'template', 'metadata', 'labels')
-  if (!has(spec, 'selector') || !matchesLabels(selectorOf(spec.selector), labels)) {
-    errors.invalid('spec.template.metadata.labels', verbatim(goStringMap(labels)), '`selector` does not match template `labels`')
-  }
-}
-
-/** An Indexed Job may grow and shrink when completions and parallelism stay the same. */
-function isElastic(spec: JsonOf<JobSpec>, before: JsonOf<JobSpec>): boolean {
-  const [completions, parallelism] = [numberIn(spec, 'completions'), numberIn(spec, 'parallelism')]
-  return stringIn(before, 'completionMode') === 'Indexed' && completions !== undefined && completions === parallelism
-}
-
-/** Where the Pods of a Job may run can change while it is suspended and none was ever started. */
-function fixedTemplate(spec: JsonOf<JobSpec>, before: JsonOf<JobSpec>, old: JsonOf<Job>): JsonObject {
-  const template = objectIn(spec, 'template')
-  const isWaiting = isTrue(before, 'suspend') && !has(old, 'status', 'startTime')
-  if (!isWaiting) return template
-  const pod = objectIn(template, 'spec')
-  const known = objectIn(before, 'template')
-  const free = ['nodeSelector', 'tolerations', 'affinity', 'schedulingGates'] as const
-  const moved = Object.fromEntries(free.map((field) => [field, valueIn(known, 'spec', field)]))
-  return withFields(template, { metadata: known.metadata, spec: withFields(pod, moved) })
-}
-
-function validateUpdate(errors: FieldErrors, spec: JsonOf<JobSpec>, old: JsonOf<Job>): void {
-  const before = objectIn(old, 'spec')
-  const isFixed = (field: keyof JobSpec): boolean => !isEqual(spec[field], before[field])
-  if (isFixed('completions') && !isElastic(spec, before)) errors.invalid('spec.completions', spec.completions, 'field is immutable')
-  if (isFixed('selector')) errors.invalid('spec.selector', has(spec, 'selector') ? verbatim(goSelector(objectIn(spec, 'selector'))) : 'null', 'field is immutable')
-  if (!isEqual(fixedTemplate(spec, before, old), objectIn(before, 'template'))) errors.invalid('spec.template', objectIn(spec, 'template'), 'field is immutable')
-  for (const field of ['completionMode', 'podFailurePolicy', 'backoffLimitPerIndex', 'managedBy', 'successPolicy'] as const) {
-    if (isFixed(field)) errors.invalid(`spec.${field}`, spec[field], 'field is immutable')
-  }
+  if (validateSelector(errors, spec)) validateSelected(errors, spec)
+  validateHostnames(errors, job)
+  if (old !== undefined) validateJobChange(errors, spec, old)
 }
 
 /** The state as one word, the most final one first. */
 function stateCell(job: JsonOf<Job>): string {
-  const holds = (type: string): boolean => objectsIn(job, 'status', 'conditions').some((condition) => stringIn(condition, 'type') === type && stringIn(condition, 'status') === 'True')
-  for (const type of ['Complete', 'Failed']) if (holds(type)) return type
-  if (has(job, 'metadata', 'deletionTimestamp')) return 'Terminating'
-  return ['Suspended', 'FailureTarget', 'SuccessCriteriaMet'].find(holds) ?? 'Running'
+  const firstOf = (...types: readonly string[]): string | undefined => types.find((type) => holds(objectIn(job, 'status'), type))
+  const isDeleted = has(job, 'metadata', 'deletionTimestamp')
+  return firstOf('Complete', 'Failed') ?? (isDeleted ? 'Terminating' : firstOf('Suspended', 'FailureTarget', 'SuccessCriteriaMet')) ?? 'Running'
 }
 
 function completionsCell(job: JsonOf<Job>): string {
@@ -139,15 +128,8 @@ export const jobs = defineKind({
   hasGeneration: true,
   defaults: (object) => mapField(templateDefaults(object), 'spec', specDefaults),
   prepare,
-  validate: (errors, object, old, context) => {
-    if (context.subresource === 'status') return
-    const spec = objectIn(object, 'spec')
-    if (old === undefined) validateSelector(errors, object)
-    validateHostnames(errors, object)
-    validateJobSpec(errors, spec, 'spec')
-    validateSelected(errors, spec)
-    if (old !== undefined) validateUpdate(errors, spec, old)
-  },
+  validate,
+  warnings: (job, old) => [...ownerNameWarnings(job, old), ...(isNewGeneration(job, old) ? jobSpecWarnings(objectIn(job, 'spec'), 'spec') : [])],
   cells: (object, nowMs) => [
     name(object), stateCell(object), completionsCell(object), durationCell(object, nowMs), age(object, nowMs),
     ...containerCells(objectIn(object, 'spec', 'template', 'spec')), selectorCell(valueIn(object, 'spec', 'selector')),

@@ -1,29 +1,41 @@
 // Disruption budgets: how many Pods of an application may be taken away on purpose at a time.
 // Source: Kubernetes concepts, Disruptions.
-import { has, numberIn, objectIn, stringIn, valueIn } from '../../objects/access.ts'
+import { has, numberIn, objectIn, objectsIn, valueIn } from '../../objects/access.ts'
 import { pathSegment } from '../../objects/names.ts'
 import { age, name } from '../cells.ts'
-import { goIntOrString, verbatim } from '../field-errors.ts'
+import { validateConditions } from '../conditions.ts'
+import { checkWord } from '../field-checks.ts'
+import { goJson, verbatim } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
-import { validateLabelSelector } from '../label-selectors.ts'
-import { percentOf, validateIntOrPercent } from './workload.ts'
-import type { FieldErrors } from '../field-errors.ts'
-import type { PodDisruptionBudget } from '../../objects/generated/policy-v1.ts'
+import { goSelector, validateLabelSelector } from '../label-selectors.ts'
+import { type Counts, validateAtMostAll, validateCounts, validateIntOrPercent } from './workload.ts'
+import type { PodDisruptionBudget, PodDisruptionBudgetSpec, PodDisruptionBudgetStatus } from '../../objects/generated/policy-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import type { FieldErrors } from '../field-errors.ts'
+import type { StrategyContext } from '../types.ts'
 
-const policies: readonly string[] = ['AlwaysAllow', 'IfHealthyBudget']
+const counts: Counts<keyof PodDisruptionBudgetStatus> = { all: ['disruptionsAllowed', 'currentHealthy', 'desiredHealthy', 'expectedPods'] }
 
-function validate(errors: FieldErrors, object: JsonOf<PodDisruptionBudget>): void {
-  const spec = objectIn(object, 'spec')
-  if (has(spec, 'minAvailable') && has(spec, 'maxUnavailable')) errors.invalid('spec', verbatim('policy.PodDisruptionBudgetSpec{}'), 'minAvailable and maxUnavailable cannot be both set')
-  for (const field of ['minAvailable', 'maxUnavailable'] as const) {
-    const value = valueIn(spec, field)
-    validateIntOrPercent(errors, value, `spec.${field}`)
-    if ((percentOf(value) ?? 0) > 100) errors.invalid(`spec.${field}`, verbatim(goIntOrString(value)), 'must not be greater than 100%')
+/** The spec as messages show it. */
+function shownSpec(spec: JsonOf<PodDisruptionBudgetSpec>): string {
+  const selector = has(spec, 'selector') ? goSelector(objectIn(spec, 'selector')) : 'null'
+  const [least, most, policy] = [spec.minAvailable, spec.maxUnavailable, spec.unhealthyPodEvictionPolicy].map((value) => goJson(value ?? null))
+  return `{"MinAvailable":${least},"Selector":${selector},"MaxUnavailable":${most},"UnhealthyPodEvictionPolicy":${policy}}`
+}
+
+function validate(errors: FieldErrors, object: JsonOf<PodDisruptionBudget>, old: JsonOf<PodDisruptionBudget> | undefined, { subresource }: StrategyContext): void {
+  if (subresource === 'status') {
+    validateConditions(errors, objectsIn(object, 'status', 'conditions'), 'status.conditions')
+    return validateCounts(errors, object, old, counts)
   }
-  const policy = stringIn(spec, 'unhealthyPodEvictionPolicy')
-  if (has(spec, 'unhealthyPodEvictionPolicy') && !policies.includes(policy)) errors.notSupported('spec.unhealthyPodEvictionPolicy', policy, policies)
+  const spec = objectIn(object, 'spec')
+  if (has(spec, 'minAvailable') && has(spec, 'maxUnavailable')) errors.invalid('spec', verbatim(shownSpec(spec)), 'minAvailable and maxUnavailable cannot be both set')
+  for (const field of ['minAvailable', 'maxUnavailable'] as const) {
+    validateIntOrPercent(errors, spec[field], `spec.${field}`)
+    validateAtMostAll(errors, spec[field], `spec.${field}`)
+  }
   validateLabelSelector(errors, objectIn(spec, 'selector'), 'spec.selector')
+  checkWord(errors, 'spec.unhealthyPodEvictionPolicy', spec.unhealthyPodEvictionPolicy, ['AlwaysAllow', 'IfHealthyBudget'])
 }
 
 function boundCell(object: JsonOf<PodDisruptionBudget>, field: 'minAvailable' | 'maxUnavailable'): string {

@@ -3,15 +3,15 @@
 import { has, isEqual, mapField, numberIn, objectIn, withDefaults, withFields } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
 import { age, containerCells, labelsCell, name } from '../cells.ts'
-import { goStringMap, verbatim } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
 import { templateDefaults } from '../pod/defaults.ts'
 import { validatePodTemplate } from '../pod/validate.ts'
-import { validateLongRunning } from './workload.ts'
-import type { FieldErrors } from '../field-errors.ts'
+import { type Counts, ownerWarnings, reportUnselected, validateCounts, validateLongRunning } from './workload.ts'
 import type { ReplicationController, ReplicationControllerStatus } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import type { FieldErrors } from '../field-errors.ts'
+import type { StrategyContext } from '../types.ts'
 
 const isEmpty = (map: JsonObject): boolean => Object.keys(map).length === 0
 
@@ -25,7 +25,14 @@ function defaults(object: JsonOf<ReplicationController>): JsonObject {
   })
 }
 
-function validate(errors: FieldErrors, object: JsonOf<ReplicationController>): void {
+const counts: Counts<keyof ReplicationControllerStatus> = {
+  all: ['replicas', 'fullyLabeledReplicas', 'readyReplicas', 'availableReplicas', 'observedGeneration'],
+  parts: ['fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'],
+  ready: 'readyReplicas',
+}
+
+function validate(errors: FieldErrors, object: JsonOf<ReplicationController>, old: JsonObject | undefined, { subresource }: StrategyContext): void {
+  if (subresource === 'status') return validateCounts(errors, object, old, counts)
   const spec = objectIn(object, 'spec')
   const selector = objectIn(spec, 'selector')
   errors.nonNegative('spec.minReadySeconds', numberIn(spec, 'minReadySeconds'))
@@ -38,9 +45,9 @@ function validate(errors: FieldErrors, object: JsonOf<ReplicationController>): v
   const template = objectIn(spec, 'template')
   const labels = objectIn(template, 'metadata', 'labels')
   const isSelected = Object.entries(selector).every(([key, value]) => isEqual(labels[key], value))
-  if (!isEmpty(selector) && !isSelected) errors.invalid('spec.template.metadata.labels', verbatim(goStringMap(labels)), '`selector` does not match template `labels`')
+  if (!isSelected) reportUnselected(errors, spec)
   validatePodTemplate(errors, template, 'spec.template')
-  validateLongRunning(errors, objectIn(template, 'spec'), 'ReplicationController')
+  validateLongRunning(errors, template, 'ReplicationController')
 }
 
 export const replicationControllers = defineKind({
@@ -52,6 +59,7 @@ export const replicationControllers = defineKind({
   defaultPropagation: 'Orphan',
   defaults,
   validate,
+  warnings: ownerWarnings,
   cells: (object, nowMs) => {
     const count = (field: keyof ReplicationControllerStatus): number => numberIn(object, 'status', field) ?? 0
     return [
