@@ -112,3 +112,64 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: plain}
 spec: {minAvailable: 1, selector: {matchLabels: {app: a}}}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: by-share}
+spec: {maxUnavailable: 25%, selector: {matchLabels: {app: a}}}
+status:
+  disruptionsAllowed: 1
+  currentHealthy: 4
+  desiredHealthy: 3
+  expectedPods: 4
+  conditions: [{type: DisruptionAllowed, status: 'True', reason: SufficientPods, message: '', lastTransitionTime: '2020-01-01T00:00:00Z'}]
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: by-others}
+spec:
+  scaleTargetRef: {apiVersion: v1, kind: ReplicationController, name: a}
+  maxReplicas: 5
+  metrics:
+  - {type: ContainerResource, containerResource: {name: memory, container: a, target: {type: AverageValue, averageValue: 1Gi}}}
+  - {type: Pods, pods: {metric: {name: a}, target: {type: AverageValue, averageValue: '1'}}}
+  - {type: Object, object: {describedObject: {kind: Service, name: a}, metric: {name: a}, target: {type: Value, value: '1'}}}
+  - {type: External, external: {metric: {name: a, selector: {matchLabels: {a: b}}}, target: {type: Value, value: '1'}}}
+  behavior: {scaleDown: {tolerance: 50m}}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: by-hand}
+spec:
+  updateStrategy: {type: OnDelete}
+  selector: {matchLabels: {app: a}}
+  template: {metadata: {labels: {app: a}}, spec: {containers: [{name: a, image: busybox}]}}
+status: {replicas: 1, collisionCount: 2}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: suspended}
+spec:
+  suspend: true
+  manualSelector: true
+  managedBy: example.com/queue
+  selector: {matchLabels: {app: a}}
+  podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}
+  template: {metadata: {labels: {app: a}}, spec: {restartPolicy: Never, containers: [{name: a, image: busybox}]}}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: complete}
+spec:
+  completionMode: Indexed
+  completions: 3
+  backoffLimitPerIndex: 0
+  template: {spec: {restartPolicy: Never, containers: [{name: a, image: busybox}]}}
+status:
+  startTime: '2020-01-01T00:00:00Z'
+  completionTime: '2020-01-02T00:00:00Z'
+  succeeded: 2
+  failed: 1
+  completedIndexes: 0,1
+  failedIndexes: '2'
+  conditions: [{type: SuccessCriteriaMet, status: 'True'}, {type: Complete, status: 'True'}]
