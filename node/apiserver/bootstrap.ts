@@ -3,6 +3,7 @@
 // Source: Kubernetes' own bootstrap (names and rules), and KEP-2843 for the label of slices that the server manages.
 import { earlierNetwork, type ObjectRanges } from '../base/cluster-network.ts'
 import { messageOf } from '../base/errors.ts'
+import { newestRelease, type Release } from '../base/releases.ts'
 import { apiBalancer, apiService } from '../objects/api-services.ts'
 import { serviceNameLabel } from '../objects/services/endpoints.ts'
 import { apiAddressOf } from '../objects/services/fixed-addresses.ts'
@@ -13,6 +14,7 @@ import type { JsonObject } from '../objects/json.ts'
 import { isAlreadyExists, isNotFound } from '../client/errors.ts'
 import type { Transport } from '../client/types.ts'
 import { bootstrapPolicy } from '../identity/bootstrap-policy.ts'
+import { reconciledPolicy } from '../identity/reconcile-policy.ts'
 import { stringIn } from '../objects/access.ts'
 import { bootstrapFailed } from './errors.ts'
 
@@ -61,7 +63,9 @@ const balancerService = (port: number): JsonObject => ({
 })
 
 /** Makes the Service for clients outside if it is missing; `port` is the API's. Throws `bootstrapFailed`. */
-export const makeApiBalancer = (transport: Transport, port: number, signal?: AbortSignal): Promise<void> => create(transport, balancerService(port), signal)
+export async function makeApiBalancer(transport: Transport, port: number, signal?: AbortSignal): Promise<void> {
+  await create(transport, balancerService(port), signal)
+}
 
 const resources: { readonly [kind: string]: string } = {
   Namespace: 'namespaces', ClusterRole: 'clusterroles', ClusterRoleBinding: 'clusterrolebindings', Role: 'roles', RoleBinding: 'rolebindings',
@@ -76,28 +80,47 @@ export function collectionPath(object: JsonObject): string {
   return `${root}${inNamespace === '' ? '' : `/namespaces/${inNamespace}`}/${resources[stringIn(object, 'kind')] ?? ''}`
 }
 
-/** Makes what is missing; safe to run again and by several peers at once. Throws `bootstrapFailed` for the first that fails. */
-export async function bootstrapCluster(transport: Transport, port: number, signal?: AbortSignal, ranges?: ObjectRanges): Promise<void> {
+/**
+ * Makes what is missing; safe to run again and by several peers at once. Roles and bindings that exist get what they lack once the cluster
+ * speaks the newest release, so that an upgrade which is taken back has changed none. Throws `bootstrapFailed` for the first that fails.
+ */
+export async function bootstrapCluster(transport: Transport, port: number, signal?: AbortSignal, ranges?: ObjectRanges, release: Release = newestRelease): Promise<void> {
   const objects = bootstrapObjects(port, ranges)
   const first = objects.filter((object) => object['kind'] === 'Namespace')
   const rest = objects.filter((object) => object['kind'] !== 'Namespace')
   for (const object of first) await create(transport, object, signal)
   const worker = async (): Promise<void> => {
-    for (let object = rest.shift(); object !== undefined; object = rest.shift()) await create(transport, object, signal)
+    for (let object = rest.shift(); object !== undefined; object = rest.shift()) {
+      const stored = await create(transport, object, signal)
+      if (stored !== undefined && release === newestRelease) await reconcile(transport, stored, object, signal)
+    }
   }
   await Promise.all(Array.from({ length: together }, worker))
 }
 
-async function create(transport: Transport, object: JsonObject, signal: AbortSignal | undefined): Promise<void> {
-  const path = collectionPath(object)
-  const name = stringIn(object, 'metadata', 'name')
+const objectPath = (object: JsonObject): string => `${collectionPath(object)}/${encodeURIComponent(stringIn(object, 'metadata', 'name'))}`
+
+const isAnswer = (value: unknown): value is JsonObject => typeof value === 'object' && value !== null
+
+/** Answers the stored object if it was there already. */
+async function create(transport: Transport, object: JsonObject, signal: AbortSignal | undefined): Promise<JsonObject | undefined> {
   try {
     // Asked first: creating a Service anew is refused for its address, which it has itself, before anybody sees its name.
-    await transport.send({ method: 'GET', path: `${path}/${encodeURIComponent(name)}` }, signal)
+    const stored = await transport.send({ method: 'GET', path: objectPath(object) }, signal)
+    return isAnswer(stored) ? stored : undefined
   } catch (error) {
     if (!isNotFound(error)) throw failed(object, error)
-    await post(transport, path, object, signal)
+    await post(transport, collectionPath(object), object, signal)
+    return undefined
   }
+}
+
+async function reconcile(transport: Transport, stored: JsonObject, wanted: JsonObject, signal: AbortSignal | undefined): Promise<void> {
+  const body = reconciledPolicy(stored, wanted)
+  if (body === undefined) return
+  await transport.send({ method: 'PUT', path: objectPath(wanted), body }, signal).catch((error: unknown) => {
+    throw failed(wanted, error)
+  })
 }
 
 async function post(transport: Transport, path: string, object: JsonObject, signal: AbortSignal | undefined): Promise<void> {

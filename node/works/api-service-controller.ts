@@ -3,6 +3,7 @@
 import { bootstrapCluster, makeApiBalancer, planApiEndpoints } from '../apiserver/bootstrap.ts'
 import { bootstrapGatewayApi, upgradeGatewayApi } from '../apiserver/gateway/bootstrap.ts'
 import { bootstrapSnapshots } from '../apiserver/snapshots/bootstrap.ts'
+import { newestRelease, releaseAt } from '../base/releases.ts'
 import { isNotFound } from '../client/errors.ts'
 import type { ResourceClient } from '../client/client.ts'
 import { together } from '../client/informer.ts'
@@ -26,7 +27,7 @@ const snapshotKey = 'volume-snapshots'
 const serviceKey = 'endpoints'
 /** How soon it is looked again whether new definitions are served. */
 const definedAfterMs = 200
-/** How soon it is looked again whether all peers serve the newer kinds of Gateway API. */
+/** How soon it is looked again whether all peers know what this build does. */
 const agreedAfterMs = 10_000
 const ownServices: readonly string[] = [apiService, apiBalancer].map(({ namespace, name }) => `${namespace}/${name}`)
 
@@ -85,9 +86,10 @@ export function apiServiceController(port: number, featureLevel = (): number => 
       },
       reconcile: async (key, signal) => {
         if (key === bootstrapKey) {
-          await bootstrapCluster(deps.client.transport, port, signal, deps.ranges)
+          const release = releaseAt(featureLevel())
+          await bootstrapCluster(deps.client.transport, port, signal, deps.ranges, release)
           if (isBalanced()) await makeApiBalancer(deps.client.transport, port, signal)
-          return {}
+          return release === newestRelease ? {} : { againAfterMs: agreedAfterMs }
         }
         if (key === gatewayKey) {
           if (!await bootstrapGatewayApi(deps.client.transport, signal)) return { againAfterMs: definedAfterMs }

@@ -3,9 +3,10 @@
 import { execFileSync } from 'node:child_process'
 import { delimiter, dirname, join } from 'node:path'
 import { condaProgram } from '../../support/conda.ts'
-import { rows, writeTable } from '../facts.ts'
+import { records, rows, writeRecords, writeTable } from '../facts.ts'
 import { joined, joinedDefinitions, joinedFields, joinedResources, resourceKey } from './history.ts'
 import { askResources } from './resources.ts'
+import { askRoles } from './roles.ts'
 import { startServer } from './server.ts'
 import { readSources } from './sources.ts'
 
@@ -17,7 +18,7 @@ const published = readSources(folder, release)
 // A server in the PATH comes first: it may be newer than the one that the tests use.
 process.env['PATH'] = [process.env['PATH'], dirname(condaProgram('kube-apiserver'))].join(delimiter)
 const server = await startServer(published.gates)
-const asked = await askResources(server, published.definitions, published.fields).finally(server.end)
+const [asked, roles] = await Promise.all([askResources(server, published.definitions, published.fields), askRoles(server)]).finally(server.end)
 
 writeTable('releases', joined([{ release, version }], rows('releases'), (row) => row.release, (row) => (row.release === release ? { release, version } : row)))
 writeTable('gates', published.gates)
@@ -28,5 +29,7 @@ writeTable('resources', joinedResources(rows('resources'), asked.resources, rele
 writeTable('kinds', joined(rows('kinds'), asked.kinds, resourceKey))
 writeTable('columns', joined(rows('columns'), asked.columns, resourceKey))
 writeTable('selectors', joined(rows('selectors'), asked.selectors, (row) => `${resourceKey(row)} ${row.field_label}`))
+const oldRoles = records('bootstrap').map((line): (typeof roles)[number] => JSON.parse(line))
+writeRecords('bootstrap', joined(oldRoles, roles, ({ kind, metadata }) => `${kind} ${metadata.namespace} ${metadata.name}`))
 // In a process of its own, because this one has loaded the generated files of the release before.
 execFileSync(process.execPath, [join(import.meta.dirname, '../main.ts')], { stdio: 'inherit' })

@@ -1,5 +1,5 @@
 // What every cluster begins with: made once, and left alone by every further run.
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { bootstrapCluster, bootstrapObjects, collectionPath, makeApiBalancer, planApiEndpoints } from '../../../node/apiserver/bootstrap.ts'
 import { apiBalancer, apiService } from '../../../node/objects/api-services.ts'
 import type { Service } from '../../../node/objects/generated/core-v1.ts'
@@ -22,6 +22,28 @@ describe('apiserver / bootstrap', () => {
       const before = await versions()
       await bootstrapCluster(transport, 6443)
       deepEqual(await versions(), before)
+    } finally {
+      await fixture.stop()
+    }
+  })
+
+  it('gives stored roles and bindings what they lack, keeps what users added, and leaves alone what they opted out', async () => {
+    const fixture = await ApiFixture.start()
+    try {
+      const patch = (kind: string, name: string, body: object): Promise<string> => fixture.kubectl.ok(['patch', kind, name, '--type=merge', '-p', JSON.stringify(body)])
+      const shown = (kind: string, name: string, path: string): Promise<string> => fixture.kubectl.ok(['get', kind, name, `-o=jsonpath={${path}}`])
+      const own = { apiGroups: ['example.com'], resources: ['widgets'], verbs: ['get'] }
+      await Promise.all([
+        patch('clusterrole', 'system:aggregate-to-view', { rules: [own] }),
+        patch('clusterrole', 'system:aggregate-to-edit', { rules: [own], metadata: { annotations: { 'rbac.authorization.kubernetes.io/autoupdate': 'false' } } }),
+        patch('clusterrolebinding', 'system:monitoring', { subjects: [{ kind: 'User', name: 'ann' }] }),
+      ])
+      await bootstrapCluster(fixture.transport(), 6443, undefined, undefined, '1.32')
+      equal(await shown('clusterrole', 'system:aggregate-to-view', '.rules[*].resources[*]'), 'widgets')
+      await bootstrapCluster(fixture.transport(), 6443)
+      match(await shown('clusterrole', 'system:aggregate-to-view', '.rules[*].resources[*]'), /^widgets .* resourceclaims /)
+      equal(await shown('clusterrole', 'system:aggregate-to-edit', '.rules[*].resources[*]'), 'widgets')
+      equal(await shown('clusterrolebinding', 'system:monitoring', '.subjects[*].name'), 'ann system:monitoring')
     } finally {
       await fixture.stop()
     }
