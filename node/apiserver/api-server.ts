@@ -42,13 +42,14 @@ import { ServedKinds } from './kinds.ts'
 import type { KubeletConnections } from './kubelets/kubelet-connection.ts'
 import { informerShortageShare, shortageShare } from './limits.ts'
 import { clientRequests, clientSeconds, unavailableServices } from './metrics.ts'
-import { openApiDocuments, openApiIndex } from './documents/openapi.ts'
+import type { OpenApi } from './openapi/documents.ts'
 import { storedRbac } from './access/rbac-source.ts'
 import { allObjects, findObject } from './rest.ts'
 import type { Ids, IsGuest, Rest } from './rest.ts'
 import { ServerPaths } from './documents/server-paths.ts'
 import { Storage } from './storage.ts'
 import { KubeletUsage } from './usage/kubelet-usage.ts'
+import type { UnstoredDeps } from './unstored/types.ts'
 import { Upgrades } from './streams/upgrades.ts'
 
 export interface ApiServerDeps {
@@ -77,6 +78,8 @@ export interface ApiServerDeps {
   readonly mainWaitedMs?: () => number
   /** The release of Kubernetes that the cluster speaks now. */
   readonly release: () => Release
+  /** Whether a living peer runs the controllers, or the scheduler. */
+  readonly isWorking: UnstoredDeps['isWorking']
   /** Without it no image can be uploaded. */
   readonly images?: ImageUploads
   /** What paths of our own, such as `/shoal/peers`, answer to those who may read them. */
@@ -91,6 +94,8 @@ export interface ApiServerOptions extends AdmissionOptions {
   readonly serving: ServingCertificate
   /** Host and port that discovery tells clients. */
   readonly serverAddress: string
+  /** The daemon's options by their flags, for `/flagz`. */
+  readonly flags?: { readonly [flag: string]: string }
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
 }
@@ -116,16 +121,20 @@ export class ApiServer implements Startable {
     const rest = restOf(deps, this.storage, options)
     this.tokens = new Tokens({ clock: deps.clock, keys: deps.tokenKeys, sign: deps.signToken, random: deps.ids, uidOf: (kind, namespace, name) => uidOf(rest, kind, namespace, name) })
     const aggregation = new Aggregation({ rest, clock: deps.clock, certificate: deps.proxyCertificate })
-    const documents = openApiDocuments(() => rest.kinds.all, deps.release)
+    let documents: Promise<OpenApi> | undefined
+    // Nothing in the daemon reads them, and they bring all texts of `kubectl explain` with them.
+    const openApi = (): Promise<OpenApi> => documents ??= import('./openapi/documents.ts').then(({ OpenApi }) => new OpenApi(rest))
     const paths = new ServerPaths({
       health: { live: { ping: () => undefined }, ready: { 'token-keys': () => (deps.tokenKeys().length === 0 ? 'the agreed state has not arrived yet' : undefined) } },
       issuer: (path) => issuerAnswer(path, deps.tokenKeys(), options.serverAddress),
       metricsText: () => deps.metrics.text(),
-      openApi: async (call, accept) => await aggregation.openApi(call) ?? documents(call.path, accept, call.path === openApiIndex ? await aggregation.openApiPaths() : {}),
+      openApi: async (call, accept) => await aggregation.openApi(call) ?? (await openApi()).answer(call.path, accept, () => aggregation.openApiPaths()),
       views: deps.views,
       release: deps.release,
+      nowMs: () => deps.clock.wallMs(),
+      flags: options.flags ?? {},
     })
-    const handler = new Handler({ rest, aggregation, images: deps.images, tokens: this.tokens, kubelets: deps.kubelets, paths, serverAddress: options.serverAddress, usage: new KubeletUsage({ kubelets: deps.kubelets, clock: deps.clock, logger: this.#logger }) })
+    const handler = new Handler({ rest, isWorking: deps.isWorking, aggregation, images: deps.images, tokens: this.tokens, kubelets: deps.kubelets, paths, serverAddress: options.serverAddress, usage: new KubeletUsage({ kubelets: deps.kubelets, clock: deps.clock, logger: this.#logger }) })
     const renderer = { storage: this.storage, nowMs: () => deps.clock.wallMs() }
     const room = new Room(deps.metrics)
     const connections = new Connections(room, deps.clock, deps.metrics)

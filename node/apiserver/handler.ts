@@ -29,6 +29,8 @@ import type { ServerPaths } from './documents/server-paths.ts'
 import { methodNotAllowed, noSuchResource } from './status.ts'
 import { subresourceOf } from './subresources/registry.ts'
 import { handleScale } from './subresources/scale.ts'
+import { unstoredOf } from './unstored/registry.ts'
+import type { UnstoredDeps } from './unstored/types.ts'
 import { updateObject } from './verbs/updating.ts'
 import { answerUsage } from './usage/answers.ts'
 import { measuredKinds } from './usage/kinds.ts'
@@ -45,6 +47,7 @@ export interface HandlerDeps {
   readonly paths: ServerPaths
   readonly serverAddress: string
   readonly usage: KubeletUsage
+  readonly isWorking: UnstoredDeps['isWorking']
   readonly aggregation: Aggregation
   readonly images?: ImageUploads | undefined
 }
@@ -97,7 +100,7 @@ export class Handler {
   /** Whether there is something at such a place: a kind that this server has, and a part that its objects have. */
   serves({ group, version, resource, subresource }: ResourceRequest): boolean {
     if (reviewOf(group, version, resource) !== undefined || measuredKinds.some((one) => one.group === group && one.version === version && one.resource === resource)) return subresource === ''
-    const definition = this.#deps.rest.kinds.byResource(group, version, resource)
+    const definition = this.#deps.rest.kinds.byResource(group, version, resource) ?? unstoredOf(group, version, resource)?.definition
     if (definition === undefined || !hasResource(this.#deps.rest.release(), group, version, `${resource}/${subresource}`)) return false
     return subresource === '' || definition.subresources.includes(subresource) || (subresource === 'scale' && definition.scale !== undefined) || subresourceOf(group, resource, subresource) !== undefined
   }
@@ -138,6 +141,12 @@ export class Handler {
       if (answer !== undefined) return answer
       checkScope(measured, info)
       return answerUsage({ rest, usage: this.#deps.usage }, call, measured, info)
+    }
+    const made = info.subresource === '' ? unstoredOf(info.group, info.version, info.resource) : undefined
+    if (made !== undefined) {
+      checkScope(made.definition, info)
+      if (!made.definition.verbs.includes(info.verb)) throw methodNotAllowed()
+      return made.answer(this.#deps, call, info)
     }
     if (this.#deps.images !== undefined && isForImages(info)) return this.#deps.images(call, info)
     const definition = rest.kinds.byResource(info.group, info.version, info.resource)

@@ -34,7 +34,7 @@ import { processorMs, recordProcess } from './process-metrics.ts'
 import { isMember, RemovalWatch } from './removal-watch.ts'
 import { concealing, revealed, revealing } from '../peer/keys/secrets-at-rest.ts'
 import { agreedRelease } from '../peer/writes/feature-levels.ts'
-import { type Settings, version } from './settings.ts'
+import { flagsOf, type Settings, version } from './settings.ts'
 import { statusOf } from './control/status.ts'
 import { nameSuffix } from './suffix.ts'
 import { upgradeRoutes } from './upgrading/routes.ts'
@@ -76,11 +76,12 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       isGuest: (node) => peer.peers().some((one) => one.name === node && one.role === 'guest'),
       images: uploads.answer,
       release: agreedRelease(store),
+      isWorking: (work) => isWorking(status(), work),
       views: { '/shoal/peers': () => Promise.resolve(views.read()), '/shoal/autoscalers': () => Promise.resolve(history?.read() ?? {}) },
     },
     {
       addresses: ['0.0.0.0'], port: options.apiPort, serving: apiServingOf(peer), serverAddress: `${location.host()}:${options.apiPort}`, ranges: location.network,
-      defaultTolerationSeconds: options.defaultTolerationSeconds,
+      defaultTolerationSeconds: options.defaultTolerationSeconds, flags: flagsOf(options),
     },
   )
   const client = createClient(api.transport({ name: 'system:shoal', groups: [mastersGroup] }))
@@ -154,3 +155,9 @@ const apiServingOf = ({ identity: { serving, authority }, keys }: Peer): { reado
   ...serving,
   clientCa: authority + keys.formerAuthorities(),
 })
+
+/** Whether the work is given to a peer that lives. */
+function isWorking({ works, peers }: ClusterStatus, wanted: string): boolean {
+  const holder = works.find(({ work }) => work === wanted)?.peer
+  return peers.some(({ name, state }) => name === holder && state === 'alive')
+}

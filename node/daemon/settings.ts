@@ -15,5 +15,11 @@ export const settingSpecs = {
 
 export type Settings = OptionValues<typeof settingSpecs>
 
+/** The settings by their flags. None is a secret; one that is must be left out here, since `/flagz` shows them. */
+export function flagsOf(settings: Settings): { readonly [flag: string]: string } {
+  const values = new Map(Object.entries(settings))
+  return Object.fromEntries(Object.entries(settingSpecs).map(([key, { name }]) => [name, String(values.get(key))]))
+}
+
 /** The newest version of Kubernetes that this build knows; the cluster may speak an older one. */
 export const version = gitVersionOf(newestRelease)

@@ -60,6 +60,8 @@ export class ApiFixture {
   isMember: IsMember = () => true
   /** What the cluster speaks; a test may change it at any time. */
   release: Release = newestRelease
+  /** Works that nobody does. */
+  readonly idleWorks = new Set<string>()
   /** Nodes of guests. */
   readonly guests = new Set<string>()
 
@@ -73,6 +75,7 @@ export class ApiFixture {
       store: revealing(this.agreed.store, () => dataKey), agreed: concealing(this.agreed, () => dataKey), resources, clock: systemClock(), random: seededRandom(7), ids: testIds,
       logger, metrics: createMetrics(), kubelets, tokenKeys: () => [key], signToken: (_keyId, input) => Promise.resolve(signToken(key.privateKey, input)), proxyCertificate: () => this.user(frontProxy, []), isMember: (certificate) => this.isMember(certificate), isGuest: (node) => this.guests.has(node),
       release: () => this.release,
+      isWorking: (work) => !this.idleWorks.has(work),
       views: Object.fromEntries(Object.entries(views).map(([path, view]) => [path, () => Promise.resolve(view())])),
     }, {
       addresses: ['127.0.0.1'], port: 0, serverAddress: '127.0.0.1:6443', defaultTolerationSeconds: 300, ranges,

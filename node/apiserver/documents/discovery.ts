@@ -11,6 +11,7 @@ import { reviews } from '../verbs/reviews.ts'
 import { measuredKinds } from '../usage/kinds.ts'
 import { noSuchResource } from '../status.ts'
 import { subresources } from '../subresources/registry.ts'
+import { unstored } from '../unstored/registry.ts'
 import { inOrderOfPriority } from './group-order.ts'
 
 /** A kind, or a subresource of one, as discovery shows it. */
@@ -46,8 +47,9 @@ export interface Served {
 }
 
 /** All entries of a group and version, subresources among them, by name. */
-function entriesOf({ kinds, remotes, release = newestRelease }: Served, group: string, version: string): readonly Entry[] {
-  const own = kinds.all.filter((kind) => kind.group === group && kind.version === version).flatMap(entriesOfKind)
+export function entriesOf({ kinds, remotes, release = newestRelease }: Served, group: string, version: string): readonly Entry[] {
+  const declared = [...kinds.all, ...unstored.map(({ definition }) => definition)]
+  const own = declared.filter((kind) => kind.group === group && kind.version === version).flatMap(entriesOfKind)
     .filter(({ name }) => hasResource(release, group, version, name))
   const asked = reviews.filter((review) => review.group === group && review.version === version).map((review): Entry => ({
     name: review.resource, singular: review.singular, kind: review.kind, group, version, namespaced: review.namespaced, verbs: ['create'], shortNames: [], categories: [],

@@ -7,10 +7,13 @@ import { expositionText, expositionType } from '../../base/exposition.ts'
 import { gitVersionOf, type Release, speaks } from '../../base/releases.ts'
 import { healthAnswer, healthFamily } from './health.ts'
 import type { HealthChecks } from './health.ts'
+import { type DaemonFacts, flagz, statusz } from './z-pages.ts'
 import { methodNotAllowed } from '../status.ts'
 
 export interface ServerPathsDeps {
   readonly release: () => Release
+  readonly nowMs: () => number
+  readonly flags: DaemonFacts['flags']
   readonly health: HealthChecks
   readonly issuer: (path: string) => Answer | undefined
   readonly metricsText: () => Promise<string>
@@ -19,14 +22,28 @@ export interface ServerPathsDeps {
   readonly views?: { readonly [path: string]: () => Promise<JsonObject> } | undefined
 }
 
+/** The index of the OpenAPI documents of version 3. */
+export const openApiIndex = '/openapi/v3'
+
+const listedPaths = [
+  '/.well-known/openid-configuration', '/api', '/apis', '/flagz', '/healthz', '/livez', '/metrics', '/metrics/slis', '/openapi/v2', '/openapi/v3',
+  '/openid/v1/jwks', '/readyz', '/statusz', '/version',
+]
 const plain = 'text/plain; charset=utf-8'
 const text = (code: number, body: string): Answer => ({ kind: 'text', code, contentType: plain, text: body })
 
 export class ServerPaths {
   readonly #deps: ServerPathsDeps
+  readonly #startedMs: number
 
   constructor(deps: ServerPathsDeps) {
     this.#deps = deps
+    this.#startedMs = deps.nowMs()
+  }
+
+  #facts(): DaemonFacts {
+    const { nowMs, release, flags } = this.#deps
+    return { startedMs: this.#startedMs, nowMs: nowMs(), release: release(), flags }
   }
 
   async handle(call: Call, path: string, accept: string): Promise<Answer> {
@@ -39,9 +56,11 @@ export class ServerPaths {
   async #find(call: Call, accept: string, path: string): Promise<Answer | undefined> {
     switch (path) {
       case '/version': return { kind: 'value', code: 200, value: versionInfo(this.#deps.release()) }
+      case '/statusz': return statusz(this.#facts(), accept)
+      case '/flagz': return flagz(this.#facts(), accept)
       case '/metrics': return { kind: 'text', code: 200, contentType: expositionType, text: await this.#deps.metricsText() }
       case '/metrics/slis': return { kind: 'text', code: 200, contentType: expositionType, text: expositionText([healthFamily(this.#deps.health)]) }
-      case '/': return { kind: 'value', code: 200, value: { paths: ['/.well-known/openid-configuration', '/api', '/apis', '/healthz', '/livez', '/metrics', '/metrics/slis', '/openapi/v2', '/openapi/v3', '/openid/v1/jwks', '/readyz', '/version'] } }
+      case '/': return { kind: 'value', code: 200, value: { paths: listedPaths } }
       default: {
         const view = this.#deps.views?.[path]
         if (view !== undefined) return { kind: 'value', code: 200, value: await view() }

@@ -7,9 +7,9 @@ import type { Json, JsonObject } from '../../objects/json.ts'
 import { readObject } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
 import { changeObject } from '../verbs/changing.ts'
-import { withMetadata } from '../rest.ts'
+import { type Rest, withMetadata } from '../rest.ts'
 import { conflict, internal } from '../status.ts'
-import { readWriteOptions } from '../verbs/write-options.ts'
+import { readWriteOptions, type WriteOptions } from '../verbs/write-options.ts'
 import { admitObject } from './admitting.ts'
 import type { Subresource, SubresourceDeps, SubresourceTarget } from './types.ts'
 
@@ -18,15 +18,20 @@ const bindingKind = { group: '', version: 'v1', kind: 'Binding', definition: 'io
 export const binding: Subresource = { group: '', resource: 'pods', subresource: 'binding', kind: 'Binding', verbs: ['create'], handle: bind }
 
 async function bind({ rest }: SubresourceDeps, call: Call, target: SubresourceTarget): Promise<Answer> {
-  const { definition, namespace, name } = target
   const options = readWriteOptions(call, 'CreateOptions')
   const { object } = await readObject(call.body, bindingKind, options.fieldValidation)
+  await admitObject(rest, call.user, target, binding, object, options.dryRun)
+  return bindPod(rest, call, target, object, options)
+}
+
+/** Binds a Pod as the Binding says, which has been admitted. */
+export async function bindPod(rest: Rest, call: Call, pod: Omit<SubresourceTarget, 'rest'>, object: JsonObject, options: WriteOptions): Promise<Answer> {
+  const { definition, namespace, name } = pod
   const kind = stringIn(object, 'target', 'kind')
   const node = stringIn(object, 'target', 'name')
   if (kind !== '' && kind !== 'Node') throw internal(`target.kind: Unsupported value: ${JSON.stringify(kind)}: supported values: "Node", "<empty>"`)
   if (node === '') throw internal('target.name: Required value')
   const uid = stringIn(object, 'metadata', 'uid')
-  await admitObject(rest, call.user, target, binding, object, options.dryRun)
   await changeObject(rest, call, {
     definition, namespace, name, subresource: 'binding', options,
     make: (old) => {

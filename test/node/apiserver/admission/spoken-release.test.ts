@@ -33,6 +33,19 @@ describe('apiserver / admission / spoken release', () => {
     deepEqual([now['minor'], now['gitVersion'], now['emulationMinor'], now['minCompatibilityMinor']], ['36', 'v1.36.3+shoal', '36', '35'])
   })
 
+  it('has no new kind or subresource, in discovery or at its path', async () => {
+    await send('POST', pods, pod({}))
+    const paths = ['/apis/resource.k8s.io/v1', '/apis/resource.k8s.io/v1/deviceclasses', `${pods}/p/resize`]
+    const seen = async (): Promise<readonly unknown[]> => {
+      const answers = await Promise.all(paths.map((path) => api.http('GET', path)))
+      return [...answers.map(({ status }) => status), (await api.http('GET', '/api/v1')).text.includes('pods/resize')]
+    }
+    deepEqual(await seen(), [404, 404, 404, false])
+    api.release = '1.36'
+    deepEqual(await seen(), [200, 200, 200, true])
+    await send('DELETE', `${pods}/p`)
+  })
+
   it('drops a new field with a warning, and stores it once the level has risen', async () => {
     const write = () => send('POST', `${deployments}?dryRun=All`, deployment('d', { hostnameOverride: 'h' }))
     const old = await write()

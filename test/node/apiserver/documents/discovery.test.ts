@@ -11,11 +11,11 @@ describe('apiserver / documents / discovery', () => {
   const kinds: Kinds = { all, byResource: () => undefined, stored: () => undefined, load: () => undefined }
   const remotes = [{ group: 'early.example.com', version: 'v1', priority: 17_050, entries: [] }, { group: 'late.example.com', version: 'v1', priority: 10, entries: [] }]
 
-  // As a 1.32 server lists its own.
+  // As a real server lists its own.
   const expected = [
     'apiregistration.k8s.io', 'apps', 'events.k8s.io', 'authentication.k8s.io', 'authorization.k8s.io', 'autoscaling', 'batch', 'certificates.k8s.io', 'networking.k8s.io', 'policy',
     'early.example.com', 'rbac.authorization.k8s.io', 'storage.k8s.io', 'admissionregistration.k8s.io', 'apiextensions.k8s.io', 'scheduling.k8s.io', 'coordination.k8s.io', 'node.k8s.io',
-    'discovery.k8s.io', 'flowcontrol.apiserver.k8s.io', 'access.example.com', 'shoal.dev', 'metrics.k8s.io', 'late.example.com',
+    'discovery.k8s.io', 'resource.k8s.io', 'flowcontrol.apiserver.k8s.io', 'access.example.com', 'shoal.dev', 'metrics.k8s.io', 'late.example.com',
   ]
 
   it('lists groups by priority, those of every cluster before a user\'s', () => {
