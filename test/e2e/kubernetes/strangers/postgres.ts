@@ -8,7 +8,7 @@ const image = 'localhost/postgres-base:latest'
 
 const start = `
 [ -f $PGDATA/PG_VERSION ] || { initdb --no-sync -U postgres && echo 'host all all all trust' >> $PGDATA/pg_hba.conf; }
-exec postgres -c listen_addresses='*' -c unix_socket_directories=/tmp -c jit=off`
+exec postgres -c listen_addresses='*' -c unix_socket_directories= -c jit=off`
 
 /** Prints each number once the database has confirmed it. */
 const write = `
