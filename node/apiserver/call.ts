@@ -5,7 +5,7 @@ import type { User } from '../identity/users.ts'
 import type { JsonObject } from '../objects/json.ts'
 import type { ResourceDefinition } from '../resources/types.ts'
 import type { StoredValue } from '../store/types.ts'
-import type { StatusBody } from '../client/types.ts'
+import type { ApiRequest, StatusBody } from '../client/types.ts'
 
 /** Binds writes to a work: they are refused once another peer holds it. */
 export interface Fence {
@@ -39,6 +39,8 @@ export interface Call {
   /** It comes from this daemon, over no connection that could break. */
   readonly isInProcess?: boolean
   readonly fence?: Fence | undefined
+  /** As in ApiRequest; no client outside the daemon can set it. */
+  readonly wasStored?: ApiRequest['wasStored']
 }
 
 /** Says of a read that no majority stood behind it. */

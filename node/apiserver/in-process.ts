@@ -38,7 +38,7 @@ export function inProcessTransport({ handler, storage, clock, record, pace }: In
     const value = bodyValue(request.body)
     return {
       method: request.method, path: request.path, query: new URLSearchParams(request.query ?? {}), user, signal: () => signal, isInProcess: true,
-      userAgent: user.name, fence: request.method === 'GET' ? undefined : fence?.(),
+      userAgent: user.name, wasStored: request.wasStored, fence: request.method === 'GET' ? undefined : fence?.(),
       body: { contentType: request.contentType ?? (request.body === undefined ? '' : 'application/json'), value, bytes: () => Promise.resolve(new Uint8Array()) },
     }
   }

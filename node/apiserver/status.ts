@@ -49,6 +49,21 @@ export function failure(code: number, reason: string, message: string, details?:
   return new ApiError(body)
 }
 
+/** A refusal of a write that had earned warnings before; these often name its cause, such as a misspelt field. */
+export class WarnedRefusal extends ApiError {
+  readonly warnings: readonly string[]
+
+  constructor(refusal: ApiError, warnings: readonly string[]) {
+    super(refusal.status)
+    this.warnings = warnings
+  }
+}
+
+/** The error with the warnings, if it is a refusal. */
+export function withWarnings(error: unknown, warnings: readonly string[]): unknown {
+  return error instanceof ApiError && warnings.length > 0 ? new WarnedRefusal(error, warnings) : error
+}
+
 /** `pods` or `deployments.apps`. */
 export function qualified(name: ResourceName): string {
   return name.group === '' ? name.resource : `${name.resource}.${name.group}`

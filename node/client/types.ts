@@ -13,6 +13,8 @@ export interface ApiRequest {
   readonly body?: unknown
   /** Over HTTP such requests follow each other on one connection, and so reach one peer behind a load balancer. */
   readonly isSticky?: boolean
+  /** Only in process: the body was stored once and comes back. What is invalid in it today is told to this function, and not refused. */
+  readonly wasStored?: ((warnings: readonly string[]) => void) | undefined
 }
 
 /** The Status object of a refused request. */

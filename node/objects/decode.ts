@@ -2,11 +2,10 @@
 // types are refused with its messages, unknown fields are pruned and reported, zero values are written or left out as it
 // does, quantities and times get their canonical form. Kubernetes' defaults are not filled in here; each kind does that.
 import { setField } from './access.ts'
-import { definitionOfType, knownDefinition } from './fields.ts'
+import { knownDefinition } from './fields.ts'
 import { keysOf } from './duplicates.ts'
 import { isObject } from './encoding.ts'
 import { formatQuantity, parseQuantity } from './quantity.ts'
-import { isEmptyString, isNullList, isNullTime, isPlainScalar, shortName } from './zero-values.ts'
 import { parseTime } from './times.ts'
 import type { Definition, FieldFacts, FieldType, Scalar } from './fields.ts'
 import type { Json, JsonObject } from './json.ts'
@@ -39,6 +38,9 @@ function fieldsOf(place: Place | undefined): string {
   if (place === undefined) return ''
   return place.struct === undefined ? fieldsOf(place.above) : join(fieldsOf(place.above), String(place.name))
 }
+
+/** `Pod` of `io.k8s.api.core.v1.Pod`. */
+const shortName = ({ name }: Definition): string => name.slice(name.lastIndexOf('.') + 1)
 
 /** As the reference's messages name it: the innermost struct, and all fields on the way. */
 function goFieldOf(place: Place | undefined): string {
@@ -97,7 +99,7 @@ function decodeStruct(body: JsonObject, known: Json | undefined, definition: Def
     const value = body[name]
     const old = before?.[name]
     const own = value === undefined || (value !== null && value === old) ? value : decodeValue(value, old, found.field.type, { above: place, name, struct: definition }, findings)
-    if (own !== undefined) values[found.at] = completeField(own, definition, found.field)
+    if (own !== undefined) values[found.at] = isOmitted(own, found.field) ? found.absent : own
   }
   const object: { [name: string]: Json } = {}
   for (let at = 0; at < values.length; at++) {
@@ -130,32 +132,27 @@ function layoutOf(definition: Definition): Layout {
   if (known !== undefined) return known
   const rank = (field: FieldFacts): number => (definition.fields.has('metadata') && first.includes(field.name) ? first.indexOf(field.name) : first.length)
   const inOrder = [...definition.fields.values()].sort((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1))
-    .map((field, at): OrderedField => ({ field, at, absent: completeField(undefined, definition, field) }))
+    .map((field, at): OrderedField => ({ field, at, absent: unsetValue(field) }))
   const layout = { inOrder, byName: new Map(inOrder.map((one) => [one.field.name, one])), absents: inOrder.map(({ absent }) => absent) }
   layouts.set(definition, layout)
   return layout
 }
 
-function completeField(value: Json | undefined, definition: Definition, field: FieldFacts): Json | undefined {
-  if (value !== undefined && !isOmitted(value, definition, field)) return value
-  if (isNullTime(definition, field)) return null
-  const inner = definitionOfType(field.type)
-  if (inner !== undefined && field.default !== undefined) return zeroStruct(inner)
-  const isZeroDefault = field.default === '' || field.default === 0 || field.default === false
-  if (isZeroDefault && field.required) return value ?? field.default
-  if (isEmptyString(definition, field)) return ''
-  if (!field.required && !isNullList(definition, field)) return undefined
-  if (field.type.kind === 'array' || field.type.kind === 'map') return null
-  return undefined
+/** What is written for a field that is not set, by its ZeroRule. */
+function unsetValue({ zero, type }: FieldFacts): Json | undefined {
+  if (zero === 'kept' || zero === 'omitted') return undefined
+  const isBytes = type.kind === 'scalar' && type.scalar === 'bytes'
+  return zero === 'null' || isBytes ? null : zeroOf(type)
 }
 
-function isOmitted(value: Json, definition: Definition, field: FieldFacts): boolean {
+/** Whether a value that was given means that the field is not set. */
+function isOmitted(value: Json, field: FieldFacts): boolean {
   // An empty list of managers is a request to forget them.
   if (field.name === 'managedFields') return false
   if (Array.isArray(value)) return value.length === 0
-  if (field.required) return false
+  if (field.zero === 'written') return false
   if (field.type.kind === 'map') return isObject(value) && Object.keys(value).length === 0
-  return (value === '' || value === 0 || value === false) && isPlainScalar(definition, field)
+  return field.zero === 'omitted' && (value === '' || value === 0 || value === false)
 }
 
 const zeros = new WeakMap<Definition, JsonObject>()

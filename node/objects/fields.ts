@@ -29,8 +29,6 @@ export type ZeroRule = 'omitted' | 'kept' | 'null' | 'written'
 export interface FieldFacts {
   readonly name: string
   readonly type: FieldType
-  /** Always written, also when it is empty. */
-  readonly required: boolean
   /** The schema lists it as required. */
   readonly isMandatory: boolean
   readonly zero: ZeroRule
@@ -101,7 +99,7 @@ function fieldOf(line: string): FieldFacts {
   // The table of our own kinds names no rule.
   const zero = zeroRules[letter] ?? (isMandatory || initial === '{}' ? 'written' : 'kept')
   return {
-    name, type: typeOf(type), required: zero === 'written', isMandatory, zero, default: initialValue, enum: list(values),
+    name, type: typeOf(type), isMandatory, zero, default: initialValue, enum: list(values),
     listType: oneOf(listType, 'atomic', 'set', 'map'), listMapKeys: list(keys), mapType: oneOf(mapType, 'atomic', 'granular'),
     mergeKey, strategies: list(strategies), union,
   }

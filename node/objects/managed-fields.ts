@@ -90,17 +90,19 @@ function isReset(object: JsonObject): boolean {
 
 /**
  * The object with its managers after a create, an update or a patch other than apply. `old` is the stored object, undefined
- * at a creation; `object` is what will be stored, defaults filled in.
+ * at a creation; `object` is what was sent, defaults filled in.
  */
 export function claimFields(object: JsonObject, old: JsonObject | undefined, facts: WriteFacts): JsonObject {
   if (isReset(object)) return withManagedEntries(object, [])
   const given = managedEntries(object)
   const entries = given.length > 0 ? given : managedEntries(old)
+  // An object that has no managers gets some with its first apply, and not before.
+  if (old !== undefined && entries.length === 0) return withManagedEntries(object, [])
   const changes = old === undefined ? changesOfNew(object, facts) : compareStates(old, object, facts)
   const mine = union(changes.modified, changes.added)
   const previous = entries.find((entry) => isSameManager(entry, facts.manager))
   const others = loseChanged(entries.filter((entry) => entry !== previous), changes)
-  const fields = previous === undefined ? mine : difference(union(previous.fields, mine), changes.removed)
+  const fields = previous === undefined ? mine : union(difference(previous.fields, changes.removed), mine)
   if (mine.isEmpty()) return withManagedEntries(object, previous === undefined ? others : [...others, { ...previous, fields }])
   return withManagedEntries(object, mergeOldest([...others, { ...facts.manager, time: timestamp(facts.nowMs), fields }]))
 }

@@ -4,10 +4,10 @@ import { required } from '../../protocol/base/assert.ts'
 import { has, isEqual, numberIn, stringIn, withFields } from '../objects/access.ts'
 import { metadataOf } from '../objects/encoding.ts'
 import { typedForm } from '../objects/form.ts'
-import { dnsSubdomain } from '../objects/names.ts'
+import { dnsSubdomain, pathSegment } from '../objects/names.ts'
+import { type Conventions, conventionsOf } from './conventions.ts'
 import { FieldErrors } from './field-errors.ts'
 import { kindTable } from './generated/kind-table.ts'
-import { findingsMost } from './limits.ts'
 import { ownKindTable } from './own-kinds.ts'
 import { prepareNewMetadata, prepareUpdatedMetadata, validateMetadata, validateMetadataUpdate } from './metadata.ts'
 import type { AddressPool } from '../objects/services/address-pool.ts'
@@ -15,7 +15,7 @@ import type { Definitions } from '../objects/generated/definitions.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
 import type { NameRule } from './metadata.ts'
-import type { Column, ResourceDefinition, ResourceNames, StrategyContext } from './types.ts'
+import type { Column, ResourceDefinition, ResourceNames, StrategyContext, WarningContext } from './types.ts'
 
 /** A kind's row in the table, or what a custom resource's definition says in its place. */
 export interface KindRow extends ResourceNames {
@@ -47,6 +47,8 @@ function readTable(): ReadonlyMap<string, KindRow> {
 
 const table = readTable()
 
+type Warnings<T> = (object: JsonOf<T>, old: JsonOf<T> | undefined, context: WarningContext) => readonly string[]
+
 /** What is particular about a kind, whose objects are of the type T. */
 export interface KindSpec<T = unknown> {
   readonly definition: string
@@ -56,8 +58,6 @@ export interface KindSpec<T = unknown> {
   readonly scale?: ResourceDefinition['scale']
   /** Names that the kind accepts; DNS subdomains unless said otherwise. */
   readonly nameRule?: NameRule
-  /** Whether finalizers need a domain in front, as they do but for custom resources and their definitions. */
-  readonly finalizersAre?: 'qualified' | 'plain'
   /** The generation counts changes of everything but metadata and status. */
   readonly hasGeneration?: boolean
   /** Changes of annotations count as well. */
@@ -69,7 +69,10 @@ export interface KindSpec<T = unknown> {
   /** After the shared preparation. */
   readonly prepare?: (object: JsonOf<T>, old: JsonOf<T> | undefined, context: StrategyContext) => JsonObject
   readonly validate?: (errors: FieldErrors, object: JsonOf<T>, old: JsonOf<T> | undefined, context: StrategyContext) => void
-  readonly warnings?: ResourceDefinition<T>['warnings']
+  /** Of writes to the object itself. */
+  readonly warnings?: Warnings<T>
+  /** Of writes to its status. */
+  readonly statusWarnings?: Warnings<T>
   readonly allocations?: ResourceDefinition<T>['allocations']
   readonly allocate?: ResourceDefinition<T>['allocate']
   readonly cells: ResourceDefinition<T>['cells']
@@ -93,22 +96,14 @@ interface Types extends Definitions {
  */
 export function defineKind<Name extends keyof Types>(spec: KindSpec<Types[Name]> & { readonly key: string; readonly definition: Name }): ResourceDefinition
 export function defineKind(spec: KindSpec & { readonly key: string }): ResourceDefinition {
-  const kind = completeKind(rowOf(spec.key), spec)
-  return { ...kind, validate: ratcheting(kind.validate) }
-}
-
-/** What an earlier release accepted stays writable, down to its last finalizer: an update is refused only for faults that it brings. */
-const ratcheting = (validate: ResourceDefinition['validate']): ResourceDefinition['validate'] => (object, old, context) => {
-  const found = validate(object, old, context)
-  // A full list is cut off, and a new fault might be among those that are left out.
-  if (found.length === 0 || found.length >= findingsMost || old === undefined) return found
-  const stored = validate(old, old, context)
-  return found.filter(({ field, detail }) => !stored.some((known) => known.field === field && known.detail === detail))
+  return completeKind(rowOf(spec.key), spec)
 }
 
 /** Completes the declaration of a kind with these names. */
 export function completeKind(row: KindRow, spec: KindSpec): ResourceDefinition {
   const nameRule = spec.nameRule ?? dnsSubdomain
+  const conventions = conventionsOf(row, spec.form !== undefined)
+  const finalizersAre = conventions.hasPlainFinalizers ? 'plain' : 'qualified'
   return {
     ...row,
     definition: spec.definition,
@@ -116,19 +111,26 @@ export function completeKind(row: KindRow, spec: KindSpec): ResourceDefinition {
     subresources: spec.subresources ?? [],
     ...(spec.scale === undefined ? {} : { scale: spec.scale }),
     createsOnUpdate: spec.createsOnUpdate ?? false,
+    needsVersion: conventions.needsVersion,
     defaults: spec.defaults ?? unchanged,
     prepare: (object, old, context) => {
-      const prepared = old === undefined ? prepareNew(spec, object, context) : prepareUpdate(spec, object, old, context)
+      const prepared = old === undefined ? prepareNew(spec, object, context) : prepareUpdate(spec, conventions, object, old, context)
       return spec.prepare === undefined ? prepared : spec.prepare(prepared, old, context)
     },
     validate: (object, old, context) => {
       const errors = new FieldErrors()
-      validateMetadata(errors, object, row.namespaced, nameRule, 'metadata', spec.finalizersAre)
-      if (old !== undefined) validateMetadataUpdate(errors, object, old)
+      if (old === undefined) validateMetadata(errors, object, row.namespaced, nameRule, 'metadata', finalizersAre)
+      else validateMetadataUpdate(errors, object, old, conventions.checksNamesAgain && context.subresource === '' ? nameRule : undefined, finalizersAre)
       spec.validate?.(errors, object, old, context)
+      // Whatever a kind allows, its names are parts of paths.
+      const name = stringIn(metadataOf(object), 'name')
+      if (errors.count() === 0) errors.each('metadata.name', name, pathSegment(name))
       return errors.list()
     },
-    ...(spec.warnings === undefined ? {} : { warnings: spec.warnings }),
+    warnings: (object, old, context = { subresource: '' }) => {
+      if (context.subresource === 'status') return spec.statusWarnings?.(object, old, context) ?? []
+      return context.subresource === '' ? spec.warnings?.(object, old, context) ?? [] : []
+    },
     ...(spec.allocations === undefined ? {} : { allocations: spec.allocations }),
     ...(spec.allocate === undefined ? {} : { allocate: spec.allocate }),
     cells: spec.cells,
@@ -152,10 +154,11 @@ function prepareNew(spec: KindSpec, object: JsonObject, context: StrategyContext
   return spec.createsStatus === true ? prepared : withFields(prepared, { status: emptyStatus(spec) })
 }
 
-function prepareUpdate(spec: KindSpec, object: JsonObject, old: JsonObject, context: StrategyContext): JsonObject {
+function prepareUpdate(spec: KindSpec, { statusKeeps }: Conventions, object: JsonObject, old: JsonObject, context: StrategyContext): JsonObject {
   const before = numberIn(metadataOf(old), 'generation')
   if (context.subresource === 'status') {
-    const metadata = withFields(metadataOf(object), spec.scale === undefined ? {} : { labels: metadataOf(old).labels })
+    const stored: JsonObject = metadataOf(old)
+    const metadata = withFields(metadataOf(object), Object.fromEntries(statusKeeps.map((name) => [name, stored[name]])))
     const merged = withFields(old, { metadata, status: object.status, kind: object.kind, apiVersion: object.apiVersion })
     return prepareUpdatedMetadata(merged, old, before)
   }

@@ -4,9 +4,9 @@ import { timestamp } from '../base/clock.ts'
 import { has, isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../objects/access.ts'
 import { metadataOf } from '../objects/encoding.ts'
 import { foregroundFinalizer, orphanFinalizer } from '../objects/finalizers.ts'
-import { labelValueErrors, maskTrailingDash, qualifiedName } from '../objects/names.ts'
+import { labelValueErrors, maskTrailingDash, pathSegment, qualifiedName } from '../objects/names.ts'
 import { type FieldErrors, goQuoted } from './field-errors.ts'
-import { annotationsMostBytes } from './limits.ts'
+import { annotationsMostBytes, findingsMost } from './limits.ts'
 import type { OwnerReference } from '../objects/generated/meta-v1.ts'
 import type { JsonObject } from '../objects/json.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
@@ -44,28 +44,40 @@ export function prepareUpdatedMetadata(object: JsonObject, old: JsonObject, gene
     uid: stringIn(given, 'uid') === '' ? before.uid : given.uid,
     creationTimestamp: before.creationTimestamp,
     deletionTimestamp: before.deletionTimestamp ?? given.deletionTimestamp,
-    deletionGracePeriodSeconds: before.deletionGracePeriodSeconds ?? given.deletionGracePeriodSeconds,
-    generateName: before.generateName,
+    deletionGracePeriodSeconds: given.deletionGracePeriodSeconds ?? before.deletionGracePeriodSeconds,
     selfLink: undefined,
     generation,
   })
   return withFields(object, { metadata })
 }
 
-/** Checks the metadata of a new or an updated object. */
-export function validateMetadata(errors: FieldErrors, object: JsonObject, namespaced: boolean, nameRule: NameRule, path = 'metadata', finalizersAre: 'qualified' | 'plain' = 'qualified'): void {
+/** Whether finalizers need a domain in front. */
+export type FinalizersAre = 'qualified' | 'plain'
+
+/** Checks the metadata of a new object. */
+export function validateMetadata(errors: FieldErrors, object: JsonObject, namespaced: boolean, nameRule: NameRule, path = 'metadata', finalizersAre: FinalizersAre = 'qualified'): void {
   const metadata = metadataOf(object)
-  const generateName = stringIn(metadata, 'generateName')
-  const name = stringIn(metadata, 'name')
+  validateNames(errors, object, nameRule, path)
+  if (!namespaced && stringIn(metadata, 'namespace') !== '') errors.forbidden(`${path}.namespace`, 'not allowed on this type')
+  validateContent(errors, object, path)
+  if (finalizersAre === 'qualified') validateDomains(errors, stringsIn(metadata, 'finalizers'), `${path}.finalizers`)
+}
+
+function validateNames(errors: FieldErrors, object: JsonObject, nameRule: NameRule, path: string): void {
+  const generateName = stringIn(metadataOf(object), 'generateName')
+  const name = stringIn(metadataOf(object), 'name')
   if (generateName !== '') errors.each(`${path}.generateName`, generateName, nameRule(maskTrailingDash(generateName)))
   if (name === '') errors.required(`${path}.name`, 'name or generateName is required')
   else errors.each(`${path}.name`, name, nameRule(name))
-  if (!namespaced && stringIn(metadata, 'namespace') !== '') errors.forbidden(`${path}.namespace`, 'not allowed on this type')
+}
+
+function validateContent(errors: FieldErrors, object: JsonObject, path: string): void {
+  const metadata = metadataOf(object)
   errors.nonNegative(`${path}.generation`, numberIn(metadata, 'generation'))
   validateLabels(errors, objectIn(metadata, 'labels'), `${path}.labels`)
   validateAnnotations(errors, objectIn(metadata, 'annotations'), `${path}.annotations`)
   validateOwners(errors, objectsIn(metadata, 'ownerReferences'), `${path}.ownerReferences`)
-  validateFinalizers(errors, stringsIn(metadata, 'finalizers'), `${path}.finalizers`, finalizersAre)
+  validateFinalizers(errors, stringsIn(metadata, 'finalizers'), `${path}.finalizers`)
 }
 
 /** Keys and values of labels; the field of all of them is the map. */
@@ -83,59 +95,70 @@ export function validateAnnotations(errors: FieldErrors, annotations: JsonObject
     errors.each(path, key, qualifiedName(key.toLowerCase()))
     sizeBytes += byteLength(key) + byteLength(String(value))
   }
-  if (sizeBytes > annotationsMostBytes) errors.tooLong(path, `may not be more than ${annotationsMostBytes} bytes`)
+  if (sizeBytes > annotationsMostBytes) errors.tooManyBytes(path, annotationsMostBytes)
 }
 
 function validateOwners(errors: FieldErrors, owners: readonly JsonOf<OwnerReference>[], path: string): void {
-  const controllers: JsonObject[] = []
+  const first = owners.find((owner) => isTrue(owner, 'controller'))
   for (const owner of owners) {
-    if (isTrue(owner, 'controller')) controllers.push(owner)
-    if (stringIn(owner, 'apiVersion') === '') errors.invalid(`${path}.apiVersion`, '', 'version must not be empty')
-    if (stringIn(owner, 'kind') === '') errors.invalid(`${path}.kind`, '', 'kind must not be empty')
-    if (stringIn(owner, 'name') === '') errors.invalid(`${path}.name`, '', 'name must not be empty')
-    if (stringIn(owner, 'uid') === '') errors.invalid(`${path}.uid`, '', 'uid must not be empty')
-    if (stringIn(owner, 'kind') === 'Event' && stringIn(owner, 'apiVersion') === 'v1') errors.invalid(path, owner, '/v1, Kind=Event is disallowed from being an owner')
+    const apiVersion = stringIn(owner, 'apiVersion')
+    if (!/^([^/]*\/)?[^/]+$/.test(apiVersion)) errors.invalid(`${path}.apiVersion`, apiVersion, 'version must not be empty')
+    for (const field of ['kind', 'name', 'uid'] as const) {
+      if (stringIn(owner, field) === '') errors.invalid(`${path}.${field}`, '', 'must not be empty')
+    }
+    if (stringIn(owner, 'kind') === 'Event' && apiVersion === 'v1') errors.invalid(path, shownOwner(owner), '/v1, Kind=Event is disallowed from being an owner')
+    if (first === undefined || owner === first || !isTrue(owner, 'controller') || errors.count() >= findingsMost) continue
+    const message = `Only one reference can have Controller set to true. Found "true" in references for ${ownerName(first)} and ${ownerName(owner)}`
+    errors.invalid(path, owners.slice(0, findingsMost).map(shownOwner), message)
   }
-  const [first, second] = controllers
-  if (first === undefined || second === undefined) return
-  errors.invalid(path, owners, `Only one reference can have Controller set to true. Found "true" in references for ${ownerName(first)} and ${ownerName(second)}`)
 }
 
 const ownerName = (owner: JsonOf<OwnerReference>): string => `${stringIn(owner, 'kind')}/${stringIn(owner, 'name')}`
 
+/** With its fields in the reference's order. */
+const shownOwner = ({ apiVersion, kind, name, uid, controller, blockOwnerDeletion }: JsonOf<OwnerReference>): JsonObject =>
+  ({ apiVersion, kind, name, uid, controller, blockOwnerDeletion })
+
 const standardFinalizers: readonly string[] = ['kubernetes', orphanFinalizer, foregroundFinalizer]
 
-function validateFinalizers(errors: FieldErrors, finalizers: readonly string[], path: string, are: 'qualified' | 'plain'): void {
-  for (const [at, finalizer] of finalizers.entries()) {
-    if (are === 'plain') errors.each(path, finalizer, qualifiedName(finalizer))
-    else validateFinalizer(errors, finalizer, path, `${path}[${at}]`)
-  }
+function validateFinalizers(errors: FieldErrors, finalizers: readonly string[], path: string): void {
+  for (const finalizer of finalizers) errors.each(path, finalizer, qualifiedName(finalizer))
   if (finalizers.includes(orphanFinalizer) && finalizers.includes(foregroundFinalizer)) {
     errors.invalid(path, finalizers, 'finalizer orphan and foregroundDeletion cannot be both set')
   }
 }
 
-/** A finalizer is one of the standard ones or has a domain in front. */
-export function validateFinalizer(errors: FieldErrors, finalizer: string, path: string, itemPath: string): void {
-  const wrong = qualifiedName(finalizer)
-  errors.each(path, finalizer, wrong)
-  if (wrong.length === 0 && !finalizer.includes('/') && !standardFinalizers.includes(finalizer)) {
-    errors.invalid(itemPath, finalizer, 'name is neither a standard finalizer name nor is it fully qualified')
-  }
+/** Whether a finalizer is none of the standard ones and has no domain in front. */
+export const lacksDomain = (finalizer: string): boolean => !finalizer.includes('/') && !standardFinalizers.includes(finalizer)
+
+const withoutDomain = 'name is neither a standard finalizer name nor is it fully qualified'
+
+function validateDomains(errors: FieldErrors, finalizers: readonly string[], path: string): void {
+  for (const [at, finalizer] of finalizers.entries()) if (lacksDomain(finalizer)) errors.invalid(`${path}[${at}]`, finalizer, withoutDomain)
 }
 
-/** What may not change at an update. */
-export function validateMetadataUpdate(errors: FieldErrors, object: JsonObject, old: JsonObject): void {
+/** A finalizer is a qualified name, and one of the standard ones or with a domain in front. */
+export function validateFinalizer(errors: FieldErrors, finalizer: string, path: string, itemPath: string): void {
+  errors.each(path, finalizer, qualifiedName(finalizer))
+  if (lacksDomain(finalizer)) errors.invalid(itemPath, finalizer, withoutDomain)
+}
+
+/** Checks the metadata of an update, and what may not change in it. Without a `nameRule`, names need only be parts of paths. */
+export function validateMetadataUpdate(errors: FieldErrors, object: JsonObject, old: JsonObject, nameRule: NameRule | undefined, finalizersAre: FinalizersAre): void {
   const metadata = metadataOf(object)
   const before = metadataOf(old)
-  for (const name of ['name', 'namespace', 'uid', 'creationTimestamp', 'deletionTimestamp', 'deletionGracePeriodSeconds'] as const) {
-    const given = metadata[name]
-    const known = before[name]
-    if (given !== known && !(given === undefined && known === undefined)) errors.invalid(`metadata.${name}`, given, 'field is immutable')
-  }
+  validateNames(errors, object, pathSegment, 'metadata')
+  validateContent(errors, object, 'metadata')
+  const finalizers = stringsIn(metadata, 'finalizers')
   const known = new Set(stringsIn(before, 'finalizers'))
-  const added = stringsIn(metadata, 'finalizers').filter((finalizer) => !known.has(finalizer))
+  const added = finalizers.filter((finalizer) => !known.has(finalizer)).sort()
   if (has(before, 'deletionTimestamp') && added.length > 0) {
-    errors.forbidden('metadata.finalizers', `no new finalizers can be added if the object is being deleted, found new finalizers []string{${added.map(goQuoted).join(', ')}}`)
+    const shown = `[]string{${added.map(goQuoted).join(', ')}}`
+    errors.forbidden('metadata.finalizers', `no new finalizers can be added if the object is being deleted, found new finalizers ${shown}`)
   }
+  for (const name of ['name', 'namespace', 'uid', 'creationTimestamp', 'deletionTimestamp', 'deletionGracePeriodSeconds'] as const) {
+    errors.immutable(`metadata.${name}`, metadata[name], before[name])
+  }
+  if (nameRule !== undefined) validateNames(errors, object, nameRule, 'metadata')
+  if (finalizersAre === 'qualified') validateDomains(errors, finalizers, 'metadata.finalizers')
 }

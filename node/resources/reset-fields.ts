@@ -1,12 +1,19 @@
 // Which fields a door of a kind does not set, and so never owns: the main resource leaves the status alone, the status
 // leaves the rest alone. Field management asks; kind.ts carries the same over when it prepares an update.
 import type { JsonObject } from '../objects/json.ts'
+import { conventionsOf } from './conventions.ts'
 import type { ResourceDefinition } from './types.ts'
 
+/** As much of a kind as says which doors it has. */
+export type Doors = Pick<ResourceDefinition, 'group'> & Partial<Pick<ResourceDefinition, 'resource' | 'form' | 'subresources'>>
+
+const [nothing, status, spec] = [{}, { 'f:status': {} }, { 'f:spec': {} }]
+
 /** As FieldsV1: whole trees that writes through this door do not own. */
-export function resetFields(kind: Partial<Pick<ResourceDefinition, 'scale' | 'subresources'>>, subresource: string): JsonObject {
-  if (subresource === 'status') return kind.scale === undefined ? { 'f:spec': {} } : { 'f:spec': {}, 'f:metadata': { 'f:labels': {} } }
-  // The reference keeps no owner of ephemeral containers that were added through their own door.
-  if (subresource === 'ephemeralcontainers') return { 'f:spec': {}, 'f:metadata': {} }
-  return kind.subresources?.includes('status') === true ? { 'f:status': {} } : {}
+export function resetFields({ group, resource = '', form, subresources = [] }: Doors, subresource: string): JsonObject {
+  if (subresource === 'approval') return { ...spec, 'f:status': { 'f:certificate': {} } }
+  if (subresource !== 'status') return subresources.includes('status') ? status : nothing
+  const { statusKeeps } = conventionsOf({ group, resource }, form !== undefined)
+  if (statusKeeps.length === 0) return spec
+  return { ...spec, 'f:metadata': Object.fromEntries(statusKeeps.map((name) => [`f:${name}`, {}])) }
 }

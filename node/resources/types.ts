@@ -28,6 +28,9 @@ export interface StrategyContext {
   readonly release?: Release | undefined
 }
 
+/** What warnings may depend on; without it, a write to the object itself in the newest release. */
+export type WarningContext = Pick<StrategyContext, 'subresource' | 'release' | 'ranges'>
+
 /** A unique value that the object owns: a key written with the object and deleted with it. */
 export interface Allocation {
   /** `clusterips/10.96.0.1`, `nodeports/30080`, `podcidrs/10.244.0.0/24`: stored under `/shoal/allocations/`. */
@@ -76,7 +79,7 @@ export interface ResourceDefinition<T = unknown> extends ResourceNames {
   /** Present if `validate` is not loaded yet (late-checks.ts): the same kind, with its checks. */
   readonly loadChecked?: () => Promise<ResourceDefinition>
   /** Warnings for the client, e.g. of deprecated fields. */
-  readonly warnings?: (object: JsonOf<T>, old: JsonOf<T> | undefined) => readonly string[]
+  readonly warnings?: (object: JsonOf<T>, old: JsonOf<T> | undefined, context?: WarningContext) => readonly string[]
   /** An update makes the object where there is none. */
   readonly createsOnUpdate: boolean
   /** An update must name the version that it changes. */

@@ -58,11 +58,11 @@ class Acting {
     const notes = note === undefined ? [] : [note]
     try {
       if (releases !== undefined) await transport.send({ method: 'PATCH', path: `/api/v1/persistentvolumes/${encodeURIComponent(releases)}`, contentType: 'application/merge-patch+json', body: releasePatch })
-      const made = await this.#post(owned).catch((error: unknown) => {
+      const made = await this.#post(owned, notes).catch((error: unknown) => {
         const isTaken = kindOf(owned) === '/Service' && error instanceof ApiError && error.reason === 'Invalid' && /allocated|range/.test(error.message)
         if (!isTaken) throw error
         notes.push('others have its cluster IP or node ports by now: it got new ones')
-        return this.#post(withoutAddresses(owned))
+        return this.#post(withoutAddresses(owned), notes)
       })
       this.#uids.set(uid, String(fieldOf(fieldOf(made, 'metadata'), 'uid')))
     } catch (error) {
@@ -72,13 +72,13 @@ class Acting {
     return shownStep('create', object, notes.length === 0 ? {} : { note: notes.join('; ') })
   }
 
-  /** The kind may be one whose definition has just returned. */
-  async #post(object: JsonObject): Promise<unknown> {
+  /** The kind may be one whose definition has just returned. `notes` gets what is invalid in the object today. */
+  async #post(object: JsonObject, notes: string[]): Promise<unknown> {
     const { transport, clock, pathOf } = this.#deps
     const untilMs = clock.bootMs() + kindServedMs
     for (;;) {
       try {
-        return await transport.send({ method: 'POST', path: pathOf(object), body: object })
+        return await transport.send({ method: 'POST', path: pathOf(object), body: object, wasStored: (warnings) => void notes.push(...warnings) })
       } catch (error) {
         if (!isNotFound(error) || clock.bootMs() >= untilMs) throw error
         await delay(clock, kindServedPollMs)
@@ -95,8 +95,13 @@ class Acting {
     }
   }
 
-  async change(object: JsonObject): Promise<string | undefined> {
-    return this.#told(() => this.#deps.transport.send({ method: 'PUT', path: `${this.#deps.pathOf(object)}/${nameOf(object)}`, body: object }))
+  async change(object: JsonObject): Promise<{ readonly error?: string; readonly note?: string }> {
+    const path = `${this.#deps.pathOf(object)}/${nameOf(object)}`
+    let note: string | undefined
+    const wasStored = (warnings: readonly string[]): void => void (note = warnings.join('; '))
+    const error = await this.#told(() => this.#deps.transport.send({ method: 'PUT', path, body: object, wasStored }))
+    if (error !== undefined) return { error }
+    return note === undefined ? {} : { note }
   }
 
   async remove(object: JsonObject): Promise<string | undefined> {
@@ -119,6 +124,6 @@ export async function act(plan: UndoPlan, deps: ActingDeps, done: UndoStep[]): P
   const acting = new Acting(deps)
   const tell = (error: string | undefined): { readonly error?: string } => (error === undefined ? {} : { error })
   for (const one of plan.returns) done.push(await acting.create(one))
-  for (const { object, fields } of plan.revisions) done.push(shownStep('change', object, { fields: shownFields(object, fields), ...tell(await acting.change(object)) }))
+  for (const { object, fields } of plan.revisions) done.push(shownStep('change', object, { fields: shownFields(object, fields), ...await acting.change(object) }))
   for (const object of plan.removals) done.push(shownStep('delete', object, tell(await acting.remove(object))))
 }

@@ -7,7 +7,7 @@ import type { Path } from './changes.ts'
 import type { Answer } from './server.ts'
 
 /** In the first two the verdicts differ. */
-export type DifferenceSort = 'accepted' | 'refused' | 'code' | 'cause' | 'order' | 'message' | 'object' | 'warning'
+export type DifferenceSort = 'accepted' | 'refused' | 'code' | 'cause' | 'repeated' | 'order' | 'message' | 'object' | 'warning'
 
 /** One thing in which Shoal's answer is not the real server's. */
 export interface Difference {
@@ -54,7 +54,8 @@ function without<T>(items: readonly T[], others: readonly T[]): readonly T[] {
   }, items)
 }
 
-const causesOf = ({ body }: Answer): readonly JsonObject[] => objectsIn(body, 'details', 'causes')
+const allCausesOf = ({ body }: Answer): readonly JsonObject[] => objectsIn(body, 'details', 'causes')
+const causesOf = (answer: Answer): readonly JsonObject[] => allCausesOf(answer).filter((cause, at, all) => all.findIndex((other) => isEqual(other, cause)) === at)
 const messageOf = ({ body }: Answer): string => stringIn(body, 'message') || stringIn(body, 'text')
 
 function causeDifferences(real: readonly JsonObject[], ours: readonly JsonObject[]): readonly Difference[] {
@@ -75,6 +76,8 @@ function refusalDifferences(real: Answer, ours: Answer): readonly Difference[] {
   const fields = (answer: Answer): string => causesOf(answer).map((cause) => stringIn(cause, 'field')).join(', ')
   if (!isEqual(causesOf(real), causesOf(ours))) return [{ sort: 'order', where: '', real: fields(real), ours: fields(ours) }]
   if (messageOf(real) !== messageOf(ours)) return [{ sort: 'message', where: '', real: messageOf(real), ours: messageOf(ours) }]
+  const [wanted, got] = [allCausesOf(real).length, allCausesOf(ours).length]
+  if (!isEqual(allCausesOf(real), allCausesOf(ours))) return [{ sort: 'repeated', where: '', real: String(wanted), ours: String(got) }]
   return valueDifferences(real.body, ours.body)
 }
 

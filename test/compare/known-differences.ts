@@ -27,6 +27,31 @@ export const knownDifferences: readonly KnownDifference[] = [
     because: 'newer', reason: "1.34 names the namespace of a webhook's Service if its name is missing, and the other way round.",
     id: /clientConfig\.service\.name(space)? = /, sorts: ['cause'], where: /clientConfig\.service\.name(space)?$/,
   },
+  {
+    because: 'meant',
+    reason: 'A cause that Kubernetes finds twice is listed once. The message is the same.',
+    sorts: ['repeated'],
+  },
+  {
+    because: 'meant',
+    reason: 'A field that has no effect in Shoal gets a warning.',
+    sorts: ['warning'], real: /^$/, ours: /(has no effect|is not supported) in Shoal/,
+  },
+  {
+    because: 'meant',
+    reason: 'A text of the wrong type is said to want a `string`, where Kubernetes names its own type for that text.',
+    sorts: ['message', 'cause'], real: /cannot unmarshal .* of type (\[\]|map\[[\w.]+\])?\w+\.[\w.]+$/s, ours: /cannot unmarshal .* of type (\[\]|map\[string\].*)?(string|resource\.Quantity)$/s,
+  },
+  {
+    because: 'meant',
+    reason: 'The refusal of a change to a fixed spec has no line-by-line difference of Go structs at its end.',
+    sorts: ['cause'], real: /^Forbidden: .*(may not|immutable).*\n@@ /, ours: /^Forbidden: .*(may not|immutable)/,
+  },
+  {
+    because: 'meant',
+    reason: 'A patch that names another `uid` is a conflict (409), as an update is, and not invalid (422).',
+    id: / metadata\.uid = |uid/, sorts: ['code'], real: /^422 .*metadata\.uid: .*field is immutable/, ours: /^409 .*UID in precondition/,
+  },
 ]
 
 /** The entry that explains a difference in the case or story with this id. */

@@ -43,7 +43,7 @@ export function tally(outcomes: readonly Outcome[]): Tally {
 
 const headings: { readonly [sort in DifferenceSort]: string } = {
   accepted: 'ACCEPTED, and refused there', refused: 'REFUSED, and accepted there', code: 'code', cause: 'cause', order: 'order of causes',
-  message: 'message', object: 'object', warning: 'warning',
+  repeated: 'number of equal causes', message: 'message', object: 'object', warning: 'warning',
 }
 
 /** What equal differences have in common: the end of the field, and the words without the values. */

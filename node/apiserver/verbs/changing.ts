@@ -2,23 +2,26 @@
 // on this peer's copy and applied only if the object is still at the version that it was computed from; otherwise it is
 // computed again. An object whose deletion waited for the last finalizer disappears with the write that takes it away.
 // Source: Kubernetes API concepts, "Updates to existing resources" and "Conflicts".
-import { isEqual } from '../../objects/access.ts'
+import { isEqual, objectsIn, withFields } from '../../objects/access.ts'
 import { isTerminating, metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { StoredValue } from '../../store/types.ts'
 import { ApiError } from '../../client/errors.ts'
-import { admit } from '../admission/registry.ts'
+import { judge, mutate } from '../admission/registry.ts'
+import type { AdmissionRequest } from '../admission/types.ts'
 import type { Answer, Call } from '../call.ts'
 import { allocationChanges, commitGuarded, completed, fenceGuards, versionGuard } from './committing.ts'
 import { allocate, placeInNamespace } from './creating.ts'
+import { checkFaults } from './faults.ts'
+import { withOwnersOnce } from './owners.ts'
 import { claimFields } from './field-managers.ts'
 import { maxWriteAttempts } from '../limits.ts'
 import { commitWithinQuotas } from './quota.ts'
 import { putConverted } from './conversions.ts'
 import { admissionWorld, metadataText, strategyContext, withMetadata } from '../rest.ts'
 import type { Rest } from '../rest.ts'
-import { conflict, invalid, internal, modified, notFound } from '../status.ts'
+import { conflict, internal, modified, notFound, withWarnings } from '../status.ts'
 import type { WriteOptions } from './write-options.ts'
 
 /** What is to change. */
@@ -47,7 +50,11 @@ export type Attempt = Answer | { readonly kind: 'unwritten'; readonly answer: An
 /** Carries out a change; answers the object after it. */
 export function changeObject(rest: Rest, call: Call, change: Change): Promise<Answer> {
   const key = rest.storage.key(change.definition, change.namespace, change.name)
-  return rest.storage.inOrder(key, () => writeStored(rest, change, (stored) => attemptChange(rest, call, change, stored)))
+  const attempt = (stored: StoredValue): Promise<Attempt> => {
+    const warnings: string[] = []
+    return attemptChange(rest, call, change, stored, warnings).catch((error: unknown) => Promise.reject(withWarnings(error, warnings)))
+  }
+  return rest.storage.inOrder(key, () => writeStored(rest, change, attempt))
 }
 
 /**
@@ -93,21 +100,28 @@ async function attemptCreation({ definition, name, create }: Pick<Change, 'defin
   }
 }
 
-async function attemptChange(rest: Rest, call: Call, change: Change, stored: StoredValue): Promise<Attempt> {
+async function attemptChange(rest: Rest, call: Call, change: Change, stored: StoredValue, warnings: string[]): Promise<Attempt> {
   const { definition, namespace, name, subresource, options } = change
   const old = rest.storage.decodeOnce(definition, stored)
   const made = await change.make(old)
-  const wanted = checkPreconditions(rest, change, made.object, old, stored)
+  warnings.push(...made.warnings ?? [])
+  const wanted = withOwnersOnce(checkPreconditions(change, made.object, old, stored), warnings)
   const context = strategyContext(rest, 'update', subresource)
   const defaulted = completed(definition, placeInNamespace(wanted, definition, namespace), old)
-  const said: string[] = []
-  const admitted = await admit({ operation: 'update', definition, subresource, namespace, name, user: call.user, object: defaulted, old, dryRun: options.dryRun, warn: (text) => void said.push(text) }, admissionWorld(rest))
-  const prepared = definition.prepare(withMetadata(admitted, { resourceVersion: undefined }), old, context)
-  const claimed = made.claimed === true ? prepared : claimFields(definition, old, prepared, options, subresource, context.nowMs)
-  const errors = definition.validate(claimed, old, context)
-  if (errors.length > 0) throw invalid(definition, name, errors)
+  const claim = (object: JsonObject): JsonObject => (made.claimed === true ? object : claimFields(definition, old, object, options, subresource, context.nowMs))
+  // A writer owns what they sent, and not what admission and the kind add. Of what is sent to `resize`, the kind takes only a part.
+  const isClaimedLate = subresource === 'resize'
+  const world = admissionWorld(rest)
+  const request = (object: JsonObject): AdmissionRequest => ({
+    operation: 'update', definition, subresource, namespace, name, user: call.user, object, old, dryRun: options.dryRun, warn: (text) => void warnings.push(text),
+  })
+  const mutated = await mutate(request(isClaimedLate ? defaulted : claim(defaulted)), world)
+  const prepared = definition.prepare(withMetadata(mutated, { resourceVersion: undefined }), old, context)
+  const claimed = isClaimedLate ? claim(prepared) : prepared
+  warnings.push(...await checkFaults(rest, call, { definition, object: claimed, old, context }))
   const object = allocate(rest, definition, claimed, old)
-  const warnings = [...made.warnings ?? [], ...said, ...definition.warnings?.(object, old) ?? []]
+  warnings.push(...definition.warnings?.(object, old, context) ?? [])
+  await judge(request(withMetadata(object, { resourceVersion: String(stored.revision) })), world)
   const unwritten = (answer: Answer): Attempt => ({ kind: 'unwritten', answer, isDryRun: options.dryRun })
   if (isUnchanged(object, old) && !rest.storage.isOutdated(definition, stored)) return unwritten({ kind: 'object', code: 200, definition, bytes: stored.value, revision: stored.revision, warnings })
   if (options.dryRun) return unwritten({ kind: 'value', code: 200, value: withMetadata(object, { resourceVersion: String(stored.revision) }), definition, warnings })
@@ -116,13 +130,14 @@ async function attemptChange(rest: Rest, call: Call, change: Change, stored: Sto
   const put = await putConverted(rest, stored.key, definition, object)
   const guards = [...fenceGuards(call.fence), versionGuard(stored, 'again'), ...changes.guards]
   const writes = [isGone ? { kind: 'delete' as const, key: stored.key } : put, ...changes.writes]
-  const revision = await (isGone || subresource !== '' ? commitGuarded(rest.storage, guards, writes, call) : commitWithinQuotas(rest, { definition, namespace, object, old }, guards, writes, call))
+  const isCounted = !isGone && (subresource === '' || subresource === 'resize')
+  const revision = await (isCounted ? commitWithinQuotas(rest, { definition, namespace, object, old }, guards, writes, call) : commitGuarded(rest.storage, guards, writes, call))
   if (revision === 'again') return 'again'
   return { kind: 'object', code: 200, definition, bytes: put.value, revision, warnings, previous: stored.value }
 }
 
 /** The version and uid that the client names must be those of the object. */
-function checkPreconditions(rest: Rest, change: Change, object: JsonObject, old: JsonObject, stored: StoredValue): JsonObject {
+function checkPreconditions(change: Change, object: JsonObject, old: JsonObject, stored: StoredValue): JsonObject {
   const { definition, name } = change
   const version = metadataText(object, 'resourceVersion')
   if (version !== '' && version !== '0') {
@@ -132,15 +147,19 @@ function checkPreconditions(rest: Rest, change: Change, object: JsonObject, old:
   const uid = metadataText(object, 'uid')
   const known = metadataText(old, 'uid')
   if (uid !== '' && uid !== known) {
-    const key = rest.storage.key(definition, change.namespace, name).replace('/registry/core/', '/registry/')
+    const key = `/${[definition.form === undefined ? '' : definition.group, definition.resource, change.namespace, name].filter((part) => part !== '').join('/')}`
     throw conflict(definition, name, `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${known}`)
   }
   return object
 }
 
+/** A manager who sent a change that the kind took back has a later time, and nothing else. */
 function isUnchanged(object: JsonObject, old: JsonObject): boolean {
-  const bare = (one: JsonObject): JsonObject => withMetadata(one, { resourceVersion: undefined })
-  return isEqual(bare(object), bare(old))
+  const bare = (one: JsonObject): JsonObject => withMetadata(one, { resourceVersion: undefined, managedFields: undefined })
+  const managers = (one: JsonObject): readonly JsonObject[] => objectsIn(one, 'metadata', 'managedFields').map((entry) => withFields(entry, { time: undefined }))
+  if (!isEqual(bare(object), bare(old))) return false
+  const [now, before] = [managers(object), managers(old)]
+  return now.length === before.length && now.every((entry) => before.some((other) => isEqual(entry, other)))
 }
 
 /** Whether a terminating object has nothing left to wait for. */

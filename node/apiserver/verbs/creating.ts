@@ -1,22 +1,24 @@
 // The verb create. The namespace must be there and not ending, the name and all unique values must be free: each is checked
 // here to answer quickly and is a condition of the transaction, where it is decided.
 // Source: Kubernetes API concepts, "Create"; API reference, ObjectMeta.generateName.
-import { metadataOf } from '../../objects/encoding.ts'
-import type { Json, JsonObject } from '../../objects/json.ts'
+import type { JsonObject } from '../../objects/json.ts'
 import { allocationRefused } from '../../resources/errors.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
-import { admit } from '../admission/registry.ts'
+import { judge, mutate } from '../admission/registry.ts'
+import type { AdmissionRequest } from '../admission/types.ts'
 import { readObject } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
 import { allocationChanges, allocationKey, completed, fenceGuards } from './committing.ts'
 import type { Guard } from './committing.ts'
 import { putConverted } from './conversions.ts'
 import { maxNameAttempts, maxWriteAttempts } from '../limits.ts'
+import { checkFaults } from './faults.ts'
+import { withOwnersOnce } from './owners.ts'
 import { claimFields } from './field-managers.ts'
 import { checkQuotas, commitWithinQuotas, underQuotas } from './quota.ts'
 import { admissionWorld, metadataText, strategyContext, withMetadata } from '../rest.ts'
 import type { Rest } from '../rest.ts'
-import { alreadyExists, badRequest, forbidden, generateNameConflict, internal, invalid, modified, notFound } from '../status.ts'
+import { alreadyExists, badRequest, forbidden, generateNameConflict, internal, invalid, modified, notFound, withWarnings } from '../status.ts'
 import { readWriteOptions } from './write-options.ts'
 import type { WriteOptions } from './write-options.ts'
 
@@ -28,51 +30,58 @@ export async function createObject(rest: Rest, call: Call, definition: ResourceD
 }
 
 /** Creates an object that has been decoded; server-side apply comes here when there is nothing to apply to. */
-export async function createDecoded(
+export function createDecoded(
   rest: Rest, call: Call, definition: ResourceDefinition, namespace: string, body: JsonObject, options: WriteOptions, warnings: readonly string[], applied = false,
 ): Promise<Answer> {
-  const placed = placeInNamespace(body, definition, namespace)
-  if (metadataText(placed, 'resourceVersion') !== '') throw internal('resourceVersion should not be set on objects to be created')
-  const defaulted = completed(definition, withMetadata(placed, { resourceVersion: undefined }))
-  await checkNamespace(rest, definition, namespace, metadataText(placed, 'name'))
   const said = [...warnings]
-  const admitted = await admit({
-    operation: 'create', definition, subresource: '', namespace, name: metadataText(placed, 'name'), user: call.user, object: defaulted, old: undefined, dryRun: options.dryRun,
-    warn: (text) => void said.push(text),
-  }, admissionWorld(rest))
-  // Whoever creates an object owns what he sent, and nobody owns what admission adds. Source: the reference's handlers/create.go.
-  const isClaimed = applied || admitted !== defaulted
-  const claimed = applied || !isClaimed ? admitted : withMetadata(admitted, { managedFields: ownersOfNew(rest, definition, defaulted, options) })
-  // What admission added may lack defaults.
-  const whole = claimed === defaulted ? defaulted : completed(definition, claimed)
-  const generated = metadataText(admitted, 'name') === '' && metadataText(admitted, 'generateName') !== ''
-  for (let attempt = 1; ; attempt++) {
-    const answer = await underQuotas(rest, namespace, () => attemptCreate(rest, call, definition, namespace, whole, options, said, isClaimed))
-    if (answer !== 'exists') return answer
-    if (!generated) throw existing(rest, definition, namespace, metadataText(admitted, 'name'))
-    if (attempt >= maxNameAttempts) throw generateNameConflict(definition, metadataText(admitted, 'generateName'))
-  }
+  return create(rest, call, { definition, namespace, options, said }, body, applied).catch((error: unknown) => Promise.reject(withWarnings(error, said)))
 }
 
-/** Who owns the fields of an object that is sent. */
-function ownersOfNew(rest: Rest, definition: ResourceDefinition, sent: JsonObject, options: WriteOptions): Json | undefined {
-  const prepared = definition.prepare(sent, undefined, strategyContext(rest, 'create', ''))
-  return metadataOf(claimFields(definition, undefined, prepared, options, '', rest.clock.wallMs())).managedFields
+/** What is to be made where, and the warnings so far. */
+interface Creation {
+  readonly definition: ResourceDefinition
+  readonly namespace: string
+  readonly options: WriteOptions
+  readonly said: string[]
+}
+
+async function create(rest: Rest, call: Call, creation: Creation, body: JsonObject, applied: boolean): Promise<Answer> {
+  const { definition, namespace, options, said } = creation
+  const placed = withOwnersOnce(placeInNamespace(body, definition, namespace), said)
+  if (metadataText(placed, 'resourceVersion') !== '') throw internal('resourceVersion should not be set on objects to be created')
+  const defaulted = completed(definition, withMetadata(placed, { resourceVersion: undefined, deletionTimestamp: undefined, deletionGracePeriodSeconds: undefined }))
+  await checkNamespace(rest, definition, namespace, metadataText(placed, 'name'))
+  // Whoever creates an object owns what they sent, and nobody owns what admission and the kind add.
+  const claimed = applied ? defaulted : claimFields(definition, undefined, defaulted, options, '', rest.clock.wallMs())
+  const world = admissionWorld(rest)
+  const request = (object: JsonObject): AdmissionRequest => ({
+    operation: 'create', definition, subresource: '', namespace, name: metadataText(object, 'name'), user: call.user, object, old: undefined, dryRun: options.dryRun,
+    warn: (text) => void said.push(text),
+  })
+  const mutated = await mutate(request(claimed), world)
+  // What admission added may lack defaults.
+  const whole = mutated === claimed ? claimed : completed(definition, mutated)
+  const generated = metadataText(whole, 'name') === '' && metadataText(whole, 'generateName') !== ''
+  for (let attempt = 1; ; attempt++) {
+    const context = strategyContext(rest, 'create', '')
+    const prepared = definition.prepare(whole, undefined, context)
+    said.push(...await checkFaults(rest, call, { definition, object: prepared, old: undefined, context }))
+    said.push(...definition.warnings?.(prepared, undefined, context) ?? [])
+    await judge(request(prepared), world)
+    const answer = await underQuotas(rest, namespace, () => attemptCreate(rest, call, creation, prepared))
+    if (answer !== 'exists') return answer
+    if (!generated) throw existing(rest, definition, namespace, metadataText(whole, 'name'))
+    if (attempt >= maxNameAttempts) throw generateNameConflict(definition, metadataText(whole, 'generateName'))
+  }
 }
 
 function existing(rest: Rest, definition: ResourceDefinition, namespace: string, name: string): Error {
   return alreadyExists(definition, name, rest.storage.find(definition, namespace, name)?.terminating === true)
 }
 
-async function attemptCreate(
-  rest: Rest, call: Call, definition: ResourceDefinition, namespace: string, admitted: JsonObject, options: WriteOptions, warnings: readonly string[], isClaimed: boolean,
-): Promise<Answer | 'exists'> {
-  const context = strategyContext(rest, 'create', '')
-  const prepared = claimFields(definition, undefined, definition.prepare(admitted, undefined, context), options, '', rest.clock.wallMs(), isClaimed)
+async function attemptCreate(rest: Rest, call: Call, creation: Creation, prepared: JsonObject): Promise<Answer | 'exists'> {
+  const { definition, namespace, options, said: warnings } = creation
   const name = metadataText(prepared, 'name')
-  const errors = definition.validate(prepared, undefined, context)
-  if (errors.length > 0) throw invalid(definition, name, errors)
-  const allWarnings = [...warnings, ...definition.warnings?.(prepared, undefined) ?? []]
   const key = rest.storage.key(definition, namespace, name)
   for (let attempt = 0; attempt < maxWriteAttempts; attempt++) {
     const object = allocate(rest, definition, prepared, undefined)
@@ -82,7 +91,7 @@ async function attemptCreate(
       // No transaction will tell, and this copy may be old.
       await rest.storage.fresh()
       if (rest.storage.store.get(key) !== undefined) return 'exists'
-      return { kind: 'value', code: 201, value: object, definition, warnings: allWarnings }
+      return { kind: 'value', code: 201, value: object, definition, warnings }
     }
     const taken = allocationChanges(definition, key, undefined, object, () => 'again')
     const put = await putConverted(rest, key, definition, object)
@@ -91,7 +100,7 @@ async function attemptCreate(
     const guards = [...fenceGuards(call.fence), ...namespaceGuards(rest, definition, namespace, name), absent, ...taken.guards]
     try {
       const revision = await commitWithinQuotas(rest, claim, guards, [put, ...taken.writes], call)
-      if (revision !== 'again') return { kind: 'object', code: 201, definition, bytes: put.value, revision, warnings: allWarnings }
+      if (revision !== 'again') return { kind: 'object', code: 201, definition, bytes: put.value, revision, warnings }
     } catch (error) {
       if (exists) return 'exists'
       throw error
@@ -116,7 +125,7 @@ export function allocate(rest: Rest, definition: ResourceDefinition, object: Jso
 /** Puts an object into the namespace of the path. */
 export function placeInNamespace(object: JsonObject, definition: ResourceDefinition, namespace: string): JsonObject {
   const own = metadataText(object, 'namespace')
-  if (own !== '' && own !== namespace) throw badRequest('the namespace of the provided object does not match the namespace sent on the request')
+  if (definition.namespaced && own !== '' && own !== namespace) throw badRequest('the namespace of the provided object does not match the namespace sent on the request')
   return definition.namespaced ? withMetadata(object, { namespace }) : withMetadata(object, { namespace: undefined })
 }
 

@@ -4,14 +4,13 @@
 import { claimFields as claim } from '../../objects/managed-fields.ts'
 import type { WriteFacts } from '../../objects/managed-fields.ts'
 import type { JsonObject } from '../../objects/json.ts'
-import { resetFields } from '../../resources/reset-fields.ts'
-import type { ResourceDefinition } from '../../resources/types.ts'
+import { type Doors, resetFields } from '../../resources/reset-fields.ts'
 import { formOf } from '../bodies/body.ts'
 import type { BodyKind } from '../bodies/body.ts'
 import type { WriteOptions } from './write-options.ts'
 
 /** The kind, and which doors it has besides the main one. */
-export type ManagedKind = BodyKind & Partial<Pick<ResourceDefinition, 'scale' | 'subresources'>>
+export type ManagedKind = BodyKind & Doors
 
 /** What the arithmetic needs to know of a write. */
 export function writeFacts(kind: ManagedKind, options: WriteOptions, operation: 'Apply' | 'Update', subresource: string, nowMs: number): WriteFacts {
@@ -22,9 +21,9 @@ export function writeFacts(kind: ManagedKind, options: WriteOptions, operation: 
   }
 }
 
-/** The object with its fields' owners after a write; an apply has set them already. */
+/** The object with its fields' owners after a write other than an apply. */
 export function claimFields(
-  kind: ManagedKind, old: JsonObject | undefined, object: JsonObject, options: WriteOptions, subresource: string, nowMs: number, applied = false,
+  kind: ManagedKind, old: JsonObject | undefined, object: JsonObject, options: WriteOptions, subresource: string, nowMs: number,
 ): JsonObject {
-  return applied ? object : claim(object, old, writeFacts(kind, options, 'Update', subresource, nowMs))
+  return claim(object, old, writeFacts(kind, options, 'Update', subresource, nowMs))
 }

@@ -75,13 +75,16 @@ async function freshIfRefused(rest: Rest, claim: Claim): Promise<Condition | und
 function conditionOf(rest: Rest, { definition, namespace, object, old }: Claim): Condition | undefined {
   const quotas = [...allObjects(rest, '', 'resourcequotas', namespace)]
   const { group, resource } = definition
-  const more = difference(usageOf(group, resource, object), old === undefined ? new Map<string, Quantity>() : usageOf(group, resource, old))
+  const whole = difference(usageOf(group, resource, object), new Map())
+  const added = old === undefined ? whole : difference(whole, usageOf(group, resource, old))
   const isPod = group === '' && resource === 'pods'
   let counts: ReadonlyMap<Footprint, number> | undefined
   for (const quota of quotas) {
     const hard = objectIn(quota, 'spec', 'hard')
     if (isPod && !isCounted(quota, object)) continue
     if (isPod && old === undefined) requireStated(definition, object, quota)
+    // A change can bring a Pod into a quota's scope.
+    const more = isPod && old !== undefined && !isCounted(quota, old) ? whole : added
     const names = [...more.keys()].filter((name) => hard[name] !== undefined)
     if (names.length === 0) continue
     counts ??= quotaCounts(rest.storage, definition, namespace)

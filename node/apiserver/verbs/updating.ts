@@ -4,7 +4,7 @@ import type { JsonObject } from '../../objects/json.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import { readObject } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
-import { changeObject } from './changing.ts'
+import { changeObject, type Made } from './changing.ts'
 import { createDecoded, placeInNamespace } from './creating.ts'
 import { metadataText } from '../rest.ts'
 import type { Rest } from '../rest.ts'
@@ -19,16 +19,18 @@ export async function updateObject(
   const { object, warnings } = await readObject(call.body, definition, options.fieldValidation)
   checkName(object, name)
   placeInNamespace(object, definition, namespace)
-  if (definition.needsVersion === true && metadataText(object, 'resourceVersion') === '') {
-    throw invalid({ group: definition.group, kind: definition.resource }, name, [{ type: 'FieldValueInvalid', field: 'metadata.resourceVersion', detail: 'Invalid value: 0x0: must be specified for an update' }])
-  }
   // Who names a version or an identity means an object that is gone.
   const isNew = metadataText(object, 'resourceVersion') === '' && metadataText(object, 'uid') === ''
   const create = !definition.createsOnUpdate || !isNew || mayCreate === undefined ? undefined : (): Promise<Answer> => {
     mayCreate()
     return createDecoded(rest, call, definition, namespace, object, options, warnings)
   }
-  return changeObject(rest, call, { definition, namespace, name, subresource, options, create, make: () => ({ object, warnings }) })
+  const make = (): Made => {
+    if (definition.needsVersion !== true || metadataText(object, 'resourceVersion') !== '') return { object, warnings }
+    const detail = 'Invalid value: 0: must be specified for an update'
+    throw invalid({ group: definition.group, kind: definition.resource }, name, [{ type: 'FieldValueInvalid', field: 'metadata.resourceVersion', detail }])
+  }
+  return changeObject(rest, call, { definition, namespace, name, subresource, options, create, make })
 }
 
 /** The object of a body must carry the name of the path. */

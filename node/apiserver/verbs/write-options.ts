@@ -1,6 +1,7 @@
 // The options of writes, read from the query and checked with the messages of the reference: dry runs, field managers,
 // field validation, force. Options of deletions come from a body as well and are read in deleting.ts.
 // Source: Kubernetes API reference, CreateOptions, UpdateOptions, PatchOptions.
+import { goJson } from '../../resources/field-errors.ts'
 import type { FieldError } from '../../resources/types.ts'
 import type { Call } from '../call.ts'
 import type { FieldValidation } from '../bodies/body.ts'
@@ -45,8 +46,7 @@ export function readWriteOptions(call: Call, kind: OptionsKind, apply = false): 
 /** Errors of the dryRun option. */
 export function dryRunErrors(values: readonly string[]): readonly FieldError[] {
   if (values.every((value) => value === 'All')) return []
-  const shown = values.map((value) => JSON.stringify(value)).join(', ')
-  return [{ type: 'FieldValueNotSupported', field: 'dryRun', detail: `Unsupported value: []string{${shown}}: supported values: "All"` }]
+  return [{ type: 'FieldValueNotSupported', field: 'dryRun', detail: `Unsupported value: ${goJson(values)}: supported values: "All"` }]
 }
 
 function managerErrors(manager: string): readonly FieldError[] {

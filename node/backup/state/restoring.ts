@@ -340,9 +340,10 @@ class Restorer {
   /** Pods of nobody start anew, and are judged as new ones are. Their service account may come a moment later. */
   async #create(candidate: Candidate, object: JsonObject): Promise<void> {
     const path = `/api/v1/namespaces/${encodeURIComponent(candidate.place.namespace)}/pods`
+    const wasStored = (warnings: readonly string[]): void => void this.#notes.push(`${titleOf(candidate)}: ${warnings.join('; ')}`)
     for (let attempt = 1; ; attempt++) {
       try {
-        await this.#parts.client.transport.send({ method: 'POST', path, body: object })
+        await this.#parts.client.transport.send({ method: 'POST', path, body: object, wasStored })
         this.#done++
         return
       } catch (error) {

@@ -24,13 +24,30 @@ export function typeErrors(value: Json, shape: Shape, path = ''): readonly strin
   }
 }
 
-const got = (value: Json): string => `&value.valueUnstructured{Value:${typeof value === 'string' ? JSON.stringify(value) : String(value)}}`
+/** As Go's `%v` prints it. */
+function plain(value: Json | undefined): string {
+  if (Array.isArray(value)) return `[${value.map(plain).join(' ')}]`
+  if (isObject(value)) return `map[${Object.keys(value).sort().map((key) => `${key}:${plain(value[key])}`).join(' ')}]`
+  return value === null ? '<nil>' : String(value)
+}
+
+const got = (value: Json): string => `&{${plain(value)}}`
+
+function goType(value: Json): string {
+  if (Array.isArray(value)) return '[]interface {}'
+  if (isObject(value)) return 'map[string]interface {}'
+  return typeof value === 'boolean' ? 'bool' : typeof value
+}
+
+function gotText(value: Json): string {
+  return `&value.valueUnstructured{Value:${typeof value === 'object' ? `${goType(value)}{}` : String(value)}}`
+}
 
 function scalarErrors(value: Json, scalar: string, path: string): readonly string[] {
   switch (scalar) {
-    case 'string': case 'bytes': case 'Time': case 'MicroTime': return typeof value === 'string' ? [] : [`${path}: expected string, got ${got(value)}`]
+    case 'string': case 'bytes': return typeof value === 'string' ? [] : [`${path}: expected string, got ${gotText(value)}`]
     case 'bool': return typeof value === 'boolean' ? [] : [`${path}: expected boolean, got ${got(value)}`]
-    case 'int32': case 'int64': case 'double': return typeof value === 'number' ? [] : [`${path}: expected numeric (int or float), got ${got(value)}`]
+    case 'int32': case 'int64': case 'double': return typeof value === 'number' ? [] : [`${path}: expected numeric (int or float), got ${goType(value)}`]
     default: return []
   }
 }
@@ -40,7 +57,12 @@ function listErrors(list: readonly Json[], shape: Shape & { readonly kind: 'list
   return list.flatMap((item, at) => {
     if (shape.listType === 'atomic') return typeErrors(item, shape.of, `${path}[${at}]`)
     const key = itemElement(shape, item)
-    if ('missing' in key) return [`${path}: element ${at}: associative list with keys has an element that omits key field ${JSON.stringify(key.missing)} (and doesn't have default value)`]
+    if (item === null) return [`${path}: element ${at}: associative list ${shape.listType === 'set' ? 'without keys has an element that\'s an explicit null' : 'with keys may not have a null element'}`]
+    if (shape.listType === 'map' && !isObject(item)) return [`${path}: element ${at}: associative list with keys may not have non-map elements`]
+    if ('missing' in key) {
+      const keys = key.missing.map((name) => JSON.stringify(name)).join(' ')
+      return [`${path}: element ${at}: associative list with keys has an element that omits all key fields [${keys}] (and doesn't have default values for any key fields)`]
+    }
     const text = elementText(key.element)
     if (seen.has(key.element)) return [`${path}: duplicate entries for key ${text}`]
     seen.add(key.element)

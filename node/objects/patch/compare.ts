@@ -69,7 +69,10 @@ function compareItems(before: Json, after: Json, shape: Shape, at: Comparison): 
   for (const [element, part] of right) {
     const old = left.get(element)
     if (old === undefined) all(part.value, part.shape, at.added.grow(element))
-    else if (!isEqual(old.value, part.value)) compareUnder(element, old.value, part, at)
+    else if ((old.shape === repeated) !== (part.shape === repeated)) {
+      all(old.value, old.shape, at.removed.grow(element))
+      all(part.value, part.shape, at.added.grow(element))
+    } else if (!isEqual(old.value, part.value)) compareUnder(element, old.value, part, at)
   }
   for (const [element, part] of left) if (!right.has(element)) all(part.value, part.shape, at.removed.grow(element))
 }
@@ -113,6 +116,9 @@ function all(value: Json, shape: Shape, set: FieldSet): void {
   }
 }
 
+/** Items of a list that have the same key are owned together, as one value that changes with the list. */
+const repeated: Shape = { kind: 'scalar', scalar: 'any' }
+
 interface Part {
   readonly value: Json
   readonly shape: Shape
@@ -129,7 +135,8 @@ export function parts(value: Json | undefined, shape: Shape): ReadonlyMap<string
   } else if (Array.isArray(value) && shape.kind === 'list') {
     for (const item of value) {
       const key = itemElement(shape, item)
-      if ('element' in key) found.set(key.element, { value: item, shape: shape.of })
+      if (!('element' in key)) continue
+      found.set(key.element, found.has(key.element) ? { value, shape: repeated } : { value: item, shape: shape.of })
     }
   }
   return found

@@ -39,7 +39,7 @@ function structOf(definition: Definition, isAtomic: boolean): StructShape {
       },
       keyDefault: (name: string): Json | undefined => {
         const field = definition.fields.get(name)
-        return field?.required === true && field.default === '' ? undefined : field?.default
+        return field?.zero === 'written' && field.default === '' ? undefined : field?.default
       },
     }
     known = { atomic: { kind: 'struct', isAtomic: true, ...fields }, granular: { kind: 'struct', isAtomic: false, ...fields } }
@@ -56,7 +56,7 @@ function shapeOfType(type: FieldType, field: FieldFacts | undefined): Shape {
   switch (type.kind) {
     case 'array': return { kind: 'list', of: shapeOfType(type.of, undefined), listType: field?.listType === 'set' || field?.listType === 'map' ? field.listType : 'atomic', keys: field?.listMapKeys ?? [] }
     case 'map': return { kind: 'map', of: shapeOfType(type.of, undefined), isAtomic }
-    case 'scalar': return ['any', 'object', 'RawExtension'].includes(type.scalar) ? untyped : { kind: 'scalar', scalar: type.scalar }
+    case 'scalar': return ['any', 'object'].includes(type.scalar) ? untyped : { kind: 'scalar', scalar: type.scalar }
     case 'object': {
       const definition = definitionOfType(type)
       if (definition === undefined) return untyped
@@ -95,15 +95,15 @@ export function isLeaf(shape: Shape, value: Json | undefined): boolean {
   }
 }
 
-/** The element of a FieldsV1 path for an item of a list, or the message of an item without its keys. */
-export function itemElement(shape: Shape & { readonly kind: 'list' }, item: Json): { readonly element: string } | { readonly missing: string } {
+/** The element of a FieldsV1 path for an item of a list, or the keys of an item that has none of them. */
+export function itemElement(shape: Shape & { readonly kind: 'list' }, item: Json): { readonly element: string } | { readonly missing: readonly string[] } {
   if (shape.listType === 'set') return { element: `v:${JSON.stringify(item)}` }
   const keys: { [key: string]: Json } = {}
   for (const key of [...shape.keys].sort()) {
     const own = isObject(item) ? item[key] : undefined
     const value = own ?? (shape.of.kind === 'struct' ? shape.of.keyDefault(key) : undefined)
-    if (value === undefined || value === null) return { missing: key }
-    keys[key] = value
+    if (value !== undefined && value !== null) keys[key] = value
   }
+  if (Object.keys(keys).length === 0) return { missing: shape.keys }
   return { element: `k:${JSON.stringify(keys)}` }
 }

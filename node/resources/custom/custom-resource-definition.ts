@@ -29,11 +29,10 @@ export const customResourceDefinitions = {
   ...defineKind({
     key: 'apiextensions.k8s.io/v1/customresourcedefinitions',
     definition: 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition',
-    subresources: ['status'], finalizersAre: 'plain', hasGeneration: true, defaults,
+    subresources: ['status'], hasGeneration: true, defaults,
     prepare: (object, _old, context) => (context.subresource === 'status' ? object : noteStored(object)),
     cells: (object) => [name(object), createdAt(object) ?? null],
   }),
-  needsVersion: true,
   terminate: (definition: JsonOf<CustomResourceDefinition>): JsonObject => {
     const finalizers = stringsIn(definition, 'metadata', 'finalizers')
     return finalizers.includes(cleanupFinalizer) ? definition : withFields(definition, { metadata: withFields(metadataOf(definition), { finalizers: [...finalizers, cleanupFinalizer] }) })

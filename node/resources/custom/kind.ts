@@ -4,9 +4,10 @@
 import { has, isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn, valueIn, withFields } from '../../objects/access.ts'
 import { isTerminating, metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
-import type { FieldErrors } from '../field-errors.ts'
+import { type FieldErrors, goQuoted } from '../field-errors.ts'
 import { completeKind } from '../kind.ts'
 import type { KindRow } from '../kind.ts'
+import { lacksDomain } from '../metadata.ts'
 import type { ResourceDefinition, StrategyContext } from '../types.ts'
 import { customColumns } from './columns.ts'
 import { decodeCustom, withSchemaDefaults } from './decode.ts'
@@ -56,7 +57,7 @@ function customKind(definition: JsonOf<CustomResourceDefinition>, version: JsonO
     form: { decode: (body) => decodeCustom(body, schema), shape: customShape(schema), empty: {}, schema: schema.source },
     subresources: hasStatus ? ['status'] : [],
     ...(scale !== undefined ? { scale: { specReplicas: stringIn(scale, 'specReplicasPath'), statusReplicas: stringIn(scale, 'statusReplicasPath'), selector: stringIn(scale, 'labelSelectorPath') } } : {}),
-    finalizersAre: 'plain', hasGeneration: true, createsStatus: !hasStatus, defaults: complete, prepare: keepMetadataOfStatus,
+    hasGeneration: true, createsStatus: !hasStatus, defaults: complete, prepare: keepMetadataOfStatus,
     validate: (errors, object, old) => {
       validateSchema(errors, { value: object, path: '', old }, schema)
       if (scale !== undefined) validateScale(errors, object, scale)
@@ -67,8 +68,8 @@ function customKind(definition: JsonOf<CustomResourceDefinition>, version: JsonO
     selectable: (object) => Object.fromEntries(labels.map((label) => [label, textOf(object, label)])),
   })
   return {
-    ...kind, ...customColumns(version), needsVersion: true,
-    ...(isTrue(version, 'deprecated') ? { warnings: () => [deprecation(version, group, row.kind)] } : {}),
+    ...kind, ...customColumns(version),
+    warnings: (object, old) => [...(isTrue(version, 'deprecated') ? [deprecation(version, group, row.kind)] : []), ...finalizerWarnings(object, old)],
     // What was stored under an older schema is shown as this one has it.
     storedAs: {
       group, resource: row.resource, toStored: (object) => withStoredVersion(object, storage), fromStored: (object) => complete(pruned(withoutStoredVersion(object), schema)),
@@ -83,6 +84,12 @@ function pruned(object: JsonObject, schema: Schema): JsonObject {
 }
 
 const deprecation = (version: JsonOf<CustomResourceDefinitionVersion>, group: string, kind: string): string => stringIn(version, 'deprecationWarning') || `${group}/${stringIn(version, 'name')} ${kind} is deprecated`
+
+function finalizerWarnings(object: JsonObject, old: JsonObject | undefined): readonly string[] {
+  const known = stringsIn(old, 'metadata', 'finalizers')
+  const added = stringsIn(object, 'metadata', 'finalizers').filter((finalizer) => lacksDomain(finalizer) && !known.includes(finalizer))
+  return added.sort().map((finalizer) => `metadata.finalizers: ${goQuoted(finalizer)}: prefer a domain-qualified finalizer name to avoid accidental conflicts with other finalizer writers`)
+}
 
 /** Through its status nothing else of an object changes. */
 function keepMetadataOfStatus(object: JsonObject, old: JsonObject | undefined, context: StrategyContext): JsonObject {

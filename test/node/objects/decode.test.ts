@@ -16,7 +16,7 @@ describe('objects / decode', () => {
   it('prunes unknown fields and names them with their indexes', () => {
     const { object, unknownFields } = decode({ kind: 'Pod', spec: { containers: [{ name: 'c', frob: 1 }], x: null } }, pod)
     assert.deepEqual(unknownFields, ['spec.containers[0].frob', 'spec.x'])
-    assert.deepEqual(object, { kind: 'Pod', metadata: { creationTimestamp: null }, spec: { containers: [{ name: 'c', resources: {} }] }, status: {} })
+    assert.deepEqual(object, { kind: 'Pod', metadata: {}, spec: { containers: [{ name: 'c', resources: {} }] }, status: {} })
     assert.deepEqual(strictDecodingProblems(['data.a'], unknownFields), ['duplicate field "data.a"', 'unknown field "spec.containers[0].frob"', 'unknown field "spec.x"'])
   })
 
