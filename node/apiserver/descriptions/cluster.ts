@@ -19,7 +19,7 @@ io.k8s.api.core.v1.ServiceSpec	Which Pods, which ports, and from where they can 
  publishNotReadyAddresses	Whether Pods that are not ready are named too.
  sessionAffinity	ClientIP sends one client to the same Pod again.
  sessionAffinityConfig	How long a client stays with its Pod.
- trafficDistribution	Prefer endpoints that are close.
+ trafficDistribution	PreferSameZone or PreferSameNode sends traffic to Pods nearby, while there are some. PreferClose is an older name of the first.
  type	ClusterIP, NodePort, LoadBalancer or ExternalName.
 io.k8s.api.core.v1.ServicePort	One port of a Service.
  appProtocol	What is spoken there, as a hint.
@@ -101,6 +101,7 @@ io.k8s.api.core.v1.PersistentVolumeClaimSpec	What storage is wanted.
  accessModes	How it is to be mounted.
  resources	How large.
  storageClassName	Of which class; of the default one when missing.
+ volumeAttributesClassName	The VolumeAttributesClass whose settings the volume is to have. It may be changed.
  volumeMode	Filesystem or Block.
  volumeName	The volume that has been bound.
 io.k8s.api.storage.v1.StorageClass	A way in which volumes are made.
@@ -140,4 +141,11 @@ io.k8s.api.rbac.v1.PolicyRule	Who has it may do these verbs on these resources.
 io.k8s.api.rbac.v1.Subject	A user, a group or a service account.
  name	The name.
  namespace	The service account's namespace.
+io.k8s.api.storage.v1.VolumeAttributesClass	Settings of volumes, such as their speed, that a CSI driver can change while they are in use.
+ driverName	The CSI driver that understands them.
+ parameters	The settings, in the driver's words. They cannot be changed: make another class.
+io.k8s.api.networking.v1.ServiceCIDR	A range from which Services get their cluster IPs.
+io.k8s.api.networking.v1.IPAddress	One address that is taken, named by that address, and who has it.
+io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicy	Changes objects by expressions (CEL) before they are stored. It holds where a binding names it.
+io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBinding	Says where a MutatingAdmissionPolicy holds, and with which parameters.
 `

@@ -1,6 +1,7 @@
 // Finds what `kubectl explain` says about a definition or a field. The texts are data in the files beside this one; they are
 // read when the first document is made and kept. It does not know the schema: a test compares the names with the field table.
 import { clusterDescriptions } from './cluster.ts'
+import { deviceDescriptions } from './devices.ts'
 import { metaDescriptions } from './meta.ts'
 import { ownDescriptions } from './own.ts'
 import { podDescriptions } from './pods.ts'
@@ -13,7 +14,7 @@ let read: Descriptions | undefined
 
 /** All texts, read once. */
 export function descriptions(): Descriptions {
-  read ??= readDescriptions([metaDescriptions, podDescriptions, workloadDescriptions, clusterDescriptions, ownDescriptions])
+  read ??= readDescriptions([metaDescriptions, podDescriptions, workloadDescriptions, clusterDescriptions, deviceDescriptions, ownDescriptions])
   return read
 }
 

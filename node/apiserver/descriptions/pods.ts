@@ -15,8 +15,9 @@ io.k8s.api.core.v1.PodSpec	What a Pod is to run, and where it may.
  hostIPC	Use the node's IPC namespace.
  hostNetwork	Use the node's network. Ports are then the node's.
  hostPID	Use the node's processes' namespace.
- hostUsers	Whether user ids are those of the node.
+ hostUsers	With false the Pod gets a user namespace of its own: root inside is nobody on the node. It does not start where the runtime cannot do that.
  hostname	The host name inside; the Pod's name when empty.
+ hostnameOverride	The host name inside, in the place of hostname and subdomain. DNS does not know it.
  imagePullSecrets	Secrets with which registries are asked for images.
  initContainers	Containers that run to their end before the others start, one after the other. With restartPolicy Always one stays beside them as a side-car.
  nodeName	The node. The scheduler fills it in; set by hand it goes around the scheduler.
@@ -27,8 +28,9 @@ io.k8s.api.core.v1.PodSpec	What a Pod is to run, and where it may.
  priority	The number by which Pods wait and are pushed out. Comes from the priority class.
  priorityClassName	The name of the priority class.
  readinessGates	Conditions, set by others, that must be true for the Pod to be ready.
+ resourceClaims	Devices that the Pod needs, each by a ResourceClaim or a template for one. Containers name them in resources.claims.
+ resources	CPU and memory for the Pod as a whole, which its containers share.
  restartPolicy	When containers that ended are started again: Always, OnFailure or Never.
- restartPolicyRules	What happens when the container ends with certain exit codes. The first rule that fits decides; if none does, restartPolicy.
  runtimeClassName	Which runtime runs the Pod.
  schedulerName	Which scheduler takes care of it.
  schedulingGates	While there is one, the Pod is not scheduled.
@@ -46,11 +48,13 @@ io.k8s.api.core.v1.PodStatus	What was last seen of a Pod. Written by the kubelet
  containerStatuses	One entry for each container.
  initContainerStatuses	One entry for each init container.
  hostIP	The address of its node.
+ observedGeneration	The generation of the Pod that the kubelet has last seen.
  phase	Pending, Running, Succeeded, Failed or Unknown: a summary.
  podIP	The Pod's address, reachable from the whole cluster.
  podIPs	All addresses, one an address family.
  qosClass	Guaranteed, Burstable or BestEffort: who is ended last when memory runs out. Follows from requests and limits.
  nominatedNodeName	The node where room is being made for it.
+ resourceClaimStatuses	The ResourceClaims that were made for the Pod from templates.
  startTime	When the kubelet took it over.
 io.k8s.api.core.v1.PodCondition	One aspect of a Pod's state.
  status	True, False or Unknown.
@@ -67,9 +71,10 @@ io.k8s.api.core.v1.Container	One container of a Pod.
  name	The container's name, unique in the Pod.
  ports	Ports that the container serves. Others work too; a name can be referred to by Services.
  readinessProbe	While it fails, Services send nothing here.
- resizePolicy	What a change of resources does to the running container.
+ resizePolicy	Whether the container must restart when its CPU or memory is changed through the subresource resize.
  resources	What it needs and what it may use.
- restartPolicy	For init containers: Always makes it a side-car.
+ restartPolicy	When this container is started again, in the place of the Pod's policy. Always makes an init container a side-car.
+ restartPolicyRules	What happens when the container ends with certain exit codes. The first rule that fits decides; if none does, restartPolicy.
  securityContext	Security settings that differ from the Pod's.
  startupProbe	Until it has succeeded the other probes wait.
  stdin	Keep the standard input open.
@@ -112,6 +117,7 @@ io.k8s.api.core.v1.EnvVar	One environment variable.
 io.k8s.api.core.v1.EnvVarSource	Where a value comes from; exactly one.
  configMapKeyRef	A key of a config map.
  fieldRef	A field of the Pod, such as status.podIP.
+ fileKeyRef	A variable of a file in an emptyDir volume, which an init container has written.
  resourceFieldRef	A request or limit of a container.
  secretKeyRef	A key of a secret.
 io.k8s.api.core.v1.EnvFromSource	A whole config map or secret as variables.
@@ -151,6 +157,7 @@ io.k8s.api.core.v1.LifecycleHandler	What to do; exactly one.
  httpGet	Send a request.
  sleep	Wait.
 io.k8s.api.core.v1.ResourceRequirements	What a container needs and what it may use at most.
+ claims	Which of the Pod's resourceClaims this container gets the devices of.
  limits	At most so much. More processor time is not given; more memory ends the container.
  requests	What is set aside on the node. Equal to the limits when nothing is said.
 io.k8s.api.core.v1.SecurityContext	Security settings of one container.
@@ -168,6 +175,7 @@ io.k8s.api.core.v1.PodSecurityContext	Security settings of all containers of a P
  runAsNonRoot	Refuse to start as user 0.
  runAsUser	The user id of processes.
  supplementalGroups	Further groups of processes.
+ supplementalGroupsPolicy	Merge adds the groups that the image gives the user. Strict gives only those that the Pod names.
  sysctls	Kernel settings of the Pod's namespaces.
 io.k8s.api.core.v1.Volume	Something that containers of the Pod can mount. Exactly one source.
  configMap	The keys of a config map as files.
@@ -175,6 +183,7 @@ io.k8s.api.core.v1.Volume	Something that containers of the Pod can mount. Exactl
  emptyDir	An empty folder that lives as long as the Pod.
  ephemeral	A claim that is made and deleted with the Pod.
  hostPath	A file or folder of the node.
+ image	The files of an image, read-only.
  name	The name by which containers mount it.
  persistentVolumeClaim	A claim of the same namespace.
  projected	Several sources in one folder.
@@ -219,4 +228,7 @@ io.k8s.api.core.v1.TopologySpreadConstraint	How evenly matching Pods are spread.
  maxSkew	How many more one domain may have than the one with the fewest.
  topologyKey	The node label whose values are the domains.
  whenUnsatisfiable	DoNotSchedule or ScheduleAnyway.
+io.k8s.api.core.v1.ContainerRestartRule	What to do when a container ends in a certain way.
+ action	Restart starts this container again, RestartAllContainers the whole Pod in its place.
+ exitCodes	The exit codes for which the rule holds.
 `

@@ -13,6 +13,7 @@ io.k8s.api.apps.v1.RollingUpdateDeployment	The bounds of a rolling update.
  maxSurge	How many Pods more than wanted there may be, as a number or in per cent.
  maxUnavailable	How many Pods fewer than wanted may be available, as a number or in per cent.
 io.k8s.api.apps.v1.DeploymentStatus	How far a Deployment is.
+ terminatingReplicas	How many of its Pods are being deleted and have not ended yet.
  unavailableReplicas	How many Pods are still missing.
  updatedReplicas	How many Pods have the current template.
 io.k8s.api.apps.v1.DeploymentCondition	One aspect of a Deployment's state.
@@ -110,6 +111,7 @@ io.k8s.api.autoscaling.v2.HPAScalingRules	How fast in one direction.
  policies	How much may change in how much time.
  selectPolicy	Max or Min of what the policies allow, or Disabled.
  stabilizationWindowSeconds	For how long earlier recommendations are looked at, to avoid going up and down.
+ tolerance	How far the measured value may be from its target, as a share of it, before anything is scaled. 0.1 when nothing is said.
 io.k8s.api.autoscaling.v2.MetricSpec	One metric; type says which field is set.
  containerResource	Processor time or memory of one container.
  resource	Processor time or memory of the Pods.
