@@ -27,6 +27,7 @@ import { persistentVolumeController } from './persistent-volume/controller.ts'
 import { podGcController } from './pod-gc/controller.ts'
 import { replicaSetController } from './replicaset/controller.ts'
 import { replicationController } from './replicaset/replication-controller.ts'
+import { deviceTaintController, resourceClaimController } from './resource-claim/on-demand.ts'
 import { resourceQuotaController } from './resource-quota/controller.ts'
 import { rootCaController } from './root-ca/controller.ts'
 import { serviceAccountController } from './service-account/controller.ts'
@@ -55,6 +56,8 @@ export const controllers: readonly ControllerFactory[] = [
   volumeSnapshotController,
   attachDetachController,
   ephemeralClaimController,
+  resourceClaimController,
+  deviceTaintController,
   customResourceController,
   resourceQuotaController,
   namespaceController,

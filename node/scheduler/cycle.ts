@@ -32,6 +32,9 @@ export function decide(pod: Pod, cluster: ClusterState, plugins: readonly Plugin
   const refusal = prepared.find(({ verdict }) => verdict.refusal !== undefined)?.verdict.refusal
   if (refusal !== undefined) return { kind: 'unschedulable', ...explainRefusal(pod, cluster.nodes.length, refusal), preemptible: [], isRefused: true }
   const reject = rejections(prepared, cluster.nodes)
+  // Room was made for it there, or somebody counts on it going there.
+  const nominated = cluster.nodes.find(({ node }) => node.metadata.name === pod.status?.nominatedNodeName)
+  if (nominated !== undefined && reject(nominated) === undefined) return { kind: 'node', name: nominated.node.metadata.name ?? '' }
   const feasible: NodeState[] = []
   const rejected: { readonly node: NodeState; readonly rejection: Rejection }[] = []
   for (const node of cluster.nodes) {

@@ -21,9 +21,13 @@ import { untilAborted } from '../client/until-aborted.ts'
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
 import { isPodTerminal, podCondition, withPodCondition } from '../objects/pods/lifecycle.ts'
 import { sameJson } from '../objects/pods/fnv.ts'
+import { podRequests } from '../objects/pods/requests.ts'
 import { volumesDirectory } from '../objects/volumes/annotations.ts'
 import { claimKeysOf } from '../objects/volumes/claims.ts'
 import { decide } from './cycle.ts'
+import { devicesNotBound } from './devices/errors.ts'
+import { DevicesOnDemand } from './devices/on-demand.ts'
+import type { DeviceAttempt } from './devices/types.ts'
 import { volumesNotBound } from './errors.ts'
 import { bindingsInFlightMost, podsPerTurn, progressEveryMs, turnMostMs } from './limits.ts'
 import { attemptSeconds, decisionSeconds, pendingPods, scheduleAttempts, schedulingSeconds } from './metrics.ts'
@@ -76,7 +80,15 @@ function looksAtOthers(pod: Pod): boolean {
 /** What of a node decides whether Pods fit; heartbeats change none of it. */
 function relevant(node: Node): unknown {
   const conditions = node.status?.conditions?.map(({ type, status }) => ({ type, status }))
-  return [node.metadata.labels, node.metadata.annotations?.[volumesDirectory], node.spec, node.status?.allocatable, node.status?.images?.length, conditions]
+  const features = [node.status?.declaredFeatures, node.status?.features, node.status?.runtimeHandlers]
+  return [node.metadata.labels, node.metadata.annotations?.[volumesDirectory], node.spec, node.status?.allocatable, node.status?.images?.length, conditions, features]
+}
+
+/** Whether a Pod leaves room on its node that it had taken before: it has ended, or was made smaller. */
+function makesRoom(before: Pod, after: Pod): boolean {
+  if (isPodTerminal(before) || (before.spec?.nodeName ?? '') === '') return false
+  const now = podRequests(after)
+  return isPodTerminal(after) || [...podRequests(before)].some(([name, amount]) => (now.get(name) ?? 0) < amount)
 }
 
 /** One term of holding the work. */
@@ -90,6 +102,7 @@ class Scheduler implements Term {
   /** Pods without a node for which others made room, by key. */
   readonly #nominated = new Map<string, Pod>()
   readonly #volumes: VolumeBinder
+  readonly #devices: DevicesOnDemand
   readonly #abort = new AbortController()
   readonly #ends: (() => void)[] = []
   readonly #binding = new Set<Promise<void>>()
@@ -104,6 +117,10 @@ class Scheduler implements Term {
     this.#events = createEventRecorder({ ...deps, client: this.#client }, schedulerName)
     this.#volumes = new VolumeBinder({
       client: this.#client, informers: this.#informers, clock: deps.clock, waits: () => this.#wake(), isLate: (pod, reason) => this.#tellOfVolumes(pod, reason),
+    })
+    this.#devices = new DevicesOnDemand({
+      ...deps, client: this.#client, informers: this.#informers, events: this.#events, signal: this.#abort.signal,
+      changed: (concerns) => this.#queue.somethingChanged(concerns), waits: () => this.#wake(),
     })
     this.#queue = new SchedulingQueue(deps.clock, () => this.#wake())
   }
@@ -175,7 +192,7 @@ class Scheduler implements Term {
     this.#snapshot.setPod(object)
     if (!needsNode(object)) {
       this.#queue.remove(key)
-      if (previous !== undefined && isPodTerminal(object) && !isPodTerminal(previous)) this.#queue.somethingChanged()
+      if (previous !== undefined && makesRoom(previous, object)) this.#queue.somethingChanged()
       else if (previous === undefined || object.spec?.nodeName !== previous.spec?.nodeName || !sameJson(object.metadata.labels, previous.metadata.labels)) {
         this.#queue.somethingChanged(looksAtOthers)
       }
@@ -209,11 +226,17 @@ class Scheduler implements Term {
 
   /** A driver that makes no volumes holds up the Pods that want one of it, and nobody else. */
   #mayBind(): boolean {
-    return this.#binding.size - this.#volumes.waitingPods < bindingsInFlightMost
+    return this.#binding.size - this.#volumes.waitingPods - this.#devices.waitingPods < bindingsInFlightMost
   }
 
   #tellOfVolumes(pod: Pod, reason: string): void {
     this.#events.event(referenceTo(podType, pod), 'Warning', 'FailedScheduling', `running PreBind plugin "VolumeBinding": ${reason}`)
+  }
+
+  async #tellOfDevices(pod: Pod, reason: string): Promise<void> {
+    const message = `running PreBind plugin "DynamicResources": ${reason}`
+    this.#events.event(referenceTo(podType, pod), 'Warning', 'FailedScheduling', message)
+    await this.#tellWhyNot(pod, message, undefined)
   }
 
   /** An attempt ended that began at `startedMs`. */
@@ -227,18 +250,21 @@ class Scheduler implements Term {
     const { key, pod } = taken
     const { clock, metrics, random } = this.#deps
     const startedMs = clock.bootMs()
+    const devices = this.#devices.attempt(pod)
+    if (devices === 'later') return this.#queue.failed(key, pod, 'refused')
     const namespaces = this.#informers.of(namespaceType).cache
     const everything = this.#snapshot.cluster({ namespaceLabels: (name) => namespaces.get(name)?.metadata.labels, suspects: this.#suspects(), volumes: this.#volumes.state })
     // Who is on its way to a node counts there already.
     const nominated = [...this.#nominated.values()].filter((one) => !this.#snapshot.isAssumed(one))
-    const cluster = { ...everything, nodes: withNominated(everything.nodes, pod, nominated) }
+    const cluster = { ...everything, devices: devices?.plan, nodes: withNominated(everything.nodes, pod, nominated) }
     const decision = decide(pod, cluster, plugins, random)
     metrics.histogram(decisionSeconds).observe({}, (clock.bootMs() - startedMs) / 1000)
     if (decision.kind === 'node') {
       this.#snapshot.assume(pod, decision.name)
-      this.#inBackground(this.#bind(taken, decision.name, startedMs))
+      this.#inBackground(this.#bind(taken, decision.name, startedMs, devices))
     } else {
       this.#count('unschedulable', startedMs)
+      if (devices !== undefined) this.#inBackground(devices.release())
       this.#queue.failed(key, pod, decision.isRefused === true ? 'refused' : 'unschedulable')
       const refusal = decision.preemptible.length === 0 ? undefined : ineligible(pod, cluster, decision.preemptible)
       const preemption = refusal !== undefined || decision.preemptible.length === 0 ? undefined
@@ -259,7 +285,8 @@ class Scheduler implements Term {
     try {
       for (const victim of victims) {
         const { name = '', namespace, uid } = victim.metadata
-        const conditions = withPodCondition(victim.status?.conditions, condition, timestamp(this.#deps.clock.wallMs()))
+        const observed = { ...condition, observedGeneration: victim.metadata.generation }
+        const conditions = withPodCondition(victim.status?.conditions, observed, timestamp(this.#deps.clock.wallMs()))
         await client.patch(name, namespace, { metadata: { uid }, status: { conditions } }, { subresource: 'status' })
         // One that ends already is awaited like the others.
         if (victim.metadata.deletionTimestamp !== undefined) continue
@@ -287,10 +314,13 @@ class Scheduler implements Term {
     this.#binding.add(tracked)
   }
 
-  async #bind({ key, pod, attempts, sinceMs }: Taken, nodeName: string, startedMs: number): Promise<void> {
+  async #bind({ key, pod, attempts, sinceMs }: Taken, nodeName: string, startedMs: number, devices: DeviceAttempt | undefined): Promise<void> {
     const { name = '', namespace, uid } = pod.metadata
     try {
       const node = this.#informers.of(nodeType).cache.get(nodeName)
+      // Before anything is awaited: the next decision must find these devices taken.
+      if (node !== undefined && devices !== undefined) await devices.bind(node)
+      if (this.#volumes.hasWorkFor(pod)) await this.#nominate(pod, nodeName)
       if (node !== undefined) await this.#volumes.bind(pod, node, this.#abort.signal)
       const body = { apiVersion: 'v1', kind: 'Binding', metadata: { name, namespace, uid }, target: { apiVersion: 'v1', kind: 'Node', name: nodeName } }
       await this.#client.resource(podType).post(name, namespace, 'binding', body)
@@ -304,20 +334,35 @@ class Scheduler implements Term {
       const isStillOurs = known !== undefined && known.metadata.uid === uid && needsNode(known)
       if (!isStillOurs || isNotFound(error) || this.#abort.signal.aborted) return
       if (volumesNotBound.is(error)) this.#tellOfVolumes(pod, error.message)
+      else if (devicesNotBound.is(error)) this.#inBackground(this.#tellOfDevices(known, error.message))
       else if (!isConflict(error)) this.#deps.logger.warn('a Pod could not be bound', { pod: key, node: nodeName, error })
       this.#queue.failed(key, known, 'error')
+      // The next attempt is free to choose another node.
+      if (volumesNotBound.is(error)) await this.#nominate(known, undefined)
     }
   }
 
   /** `nominated`: the node where room is being made for it. */
   async #tellWhyNot(pod: Pod, message: string, nominated: string | undefined): Promise<void> {
     const old = podCondition(pod, 'PodScheduled')
-    if (old?.status === 'False' && old.reason === 'Unschedulable' && old.message === message && (pod.status?.nominatedNodeName ?? '') === (nominated ?? '')) return
-    const { name = '', namespace, uid } = pod.metadata
-    const condition = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }
+    const observedGeneration = pod.metadata.generation
+    const isTold = old?.status === 'False' && old.reason === 'Unschedulable' && old.message === message && old.observedGeneration === observedGeneration
+    if (isTold && (pod.status?.nominatedNodeName ?? '') === (nominated ?? '')) return
+    const condition = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message, observedGeneration }
     const conditions = withPodCondition(pod.status?.conditions, condition, timestamp(this.#deps.clock.wallMs()))
+    await this.#tell(pod, { conditions, nominatedNodeName: nominated ?? null })
+  }
+
+  /** Says where a Pod will go once its volumes are there, or takes that back. Autoscalers of nodes and the next scheduler read it. */
+  async #nominate(pod: Pod, nodeName: string | undefined): Promise<void> {
+    if (pod.status?.nominatedNodeName !== nodeName) await this.#tell(pod, { nominatedNodeName: nodeName ?? null })
+  }
+
+  /** Patches the status of a Pod that waits. It is scheduled all the same if that fails. */
+  async #tell(pod: Pod, status: object): Promise<void> {
+    const { name = '', namespace, uid } = pod.metadata
     try {
-      await this.#client.resource(podType).patch(name, namespace, { metadata: { uid }, status: { conditions, nominatedNodeName: nominated ?? null } }, { subresource: 'status' })
+      await this.#client.resource(podType).patch(name, namespace, { metadata: { uid }, status }, { subresource: 'status' })
     } catch (error) {
       if (!isNotFound(error) && !isConflict(error)) this.#deps.logger.debug('a Pod could not be told why it waits', { pod: keyOf(pod), error })
     }

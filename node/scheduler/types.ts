@@ -26,6 +26,8 @@ export interface Surroundings {
   /** Nodes that the membership suspects or knows to be dead. */
   readonly suspects: ReadonlySet<string>
   readonly volumes: VolumeState
+  /** Present if the Pod needs claims of devices: their verdict, and which of its extended resources a class of devices stands for. */
+  readonly devices?: { readonly verdict: Verdict; provides(resource: string): boolean } | undefined
 }
 
 export interface ClusterState extends Surroundings {

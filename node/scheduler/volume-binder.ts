@@ -80,6 +80,11 @@ export class VolumeBinder {
     )
   }
 
+  /** Whether the Pod has claims that wait for its Node to be chosen. */
+  hasWorkFor(pod: Pod): boolean {
+    return delayedClaimsOf(pod, this.state).length > 0
+  }
+
   /** Resolves when every claim of the Pod is bound to a volume that the Node reaches. Rejects with volumesNotBound or an ApiError. */
   async bind(pod: Pod, node: Node, signal: AbortSignal): Promise<void> {
     const delayed = delayedClaimsOf(pod, this.state)

@@ -2,18 +2,18 @@
 // Source: Kubernetes reference, scheduling plugins, NodeResourcesFit (LeastAllocated); CPU and memory weigh the same.
 import type { Amounts } from '../../objects/pods/requests.ts'
 import { podRequests, podScoringRequests } from '../../objects/pods/requests.ts'
-import type { NodeState, Plugin, Rejection } from '../types.ts'
+import type { NodeState, Plugin, Rejection, Surroundings } from '../types.ts'
 
 export const nodeResourcesFit: Plugin = {
   name: 'NodeResourcesFit', weight: 1,
-  prepare: (pod) => {
+  prepare: (pod, { devices }) => {
     const wanted = podRequests(pod)
     const weighed = podScoringRequests(pod)
-    return { filter: () => (state) => rejection(wanted, state), score: () => (state) => leastAllocated(weighed, state) }
+    return { filter: () => (state) => rejection(wanted, state, devices), score: () => (state) => leastAllocated(weighed, state) }
   },
 }
 
-function rejection(wanted: Amounts, state: NodeState): Rejection | undefined {
+function rejection(wanted: Amounts, state: NodeState, devices: Surroundings['devices']): Rejection | undefined {
   const reasons: string[] = []
   let preemptionHelps = true
   const podsMost = state.allocatable.get('pods')
@@ -21,6 +21,8 @@ function rejection(wanted: Amounts, state: NodeState): Rejection | undefined {
   for (const [name, amount] of wanted) {
     if (amount === 0) continue
     const allocatable = state.allocatable.get(name) ?? 0
+    // Without a device plugin for it, the Pod gets it by a claim.
+    if (allocatable === 0 && devices?.provides(name) === true) continue
     if (amount <= allocatable - (state.requested.get(name) ?? 0)) continue
     reasons.push(`Insufficient ${name}`)
     // More than the whole node: no eviction makes room.

@@ -62,7 +62,10 @@ const scoreOf = (scored: readonly Spread[]): Look<number> => (nodes) => {
 
 function spreadOf(pod: Pod, constraint: TopologySpreadConstraint): Spread {
   const labels = pod.metadata.labels ?? {}
-  const extra = Object.fromEntries((constraint.matchLabelKeys ?? []).flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key]]])))
+  // The API server puts these keys into the selector when a Pod is made. Pods from earlier releases do not have them there.
+  const merged = new Set(constraint.labelSelector?.matchExpressions?.map(({ key }) => key))
+  const unmerged = (constraint.matchLabelKeys ?? []).filter((key) => !merged.has(key))
+  const extra = Object.fromEntries(unmerged.flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key]]])))
   const isCounted = (other: Pod): boolean => selects(constraint.labelSelector, other.metadata.labels)
     && Object.entries(extra).every(([key, value]) => other.metadata.labels?.[key] === value)
   const counts = (state: NodeState): boolean => ((constraint.nodeAffinityPolicy ?? 'Honor') !== 'Honor' || allowsNode(pod, state.node))

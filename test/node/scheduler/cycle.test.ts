@@ -80,6 +80,31 @@ describe('scheduler / cycle / filters', () => {
   ]
   for (const [title, world, of, message] of cases) it(`rejects by ${title}`, () => assert.equal(world().why(of()), message))
 
+  const restartAll = { name: 'c', restartPolicyRules: [{ action: 'RestartAllContainers' }] }
+  const wishes: readonly (readonly [Partial<NonNullable<Pod['spec']>>, Node['status'], string])[] = [
+    [{ hostUsers: false }, { runtimeHandlers: [{ name: '', features: { userNamespaces: true } }] }, 'support user namespaces'],
+    [{ volumes: [{ name: 'v', image: { reference: 'data' } }] }, { declaredFeatures: ['ImageVolume'] }, 'support image volumes'],
+    [{ securityContext: { supplementalGroupsPolicy: 'Strict' } }, { features: { supplementalGroupsPolicy: true } }, 'support supplementalGroupsPolicy Strict'],
+    [{ initContainers: [restartAll] }, { declaredFeatures: ['RestartAllContainersOnContainerExits'] }, "match Pod's required features"],
+  ]
+  for (const [spec, status, words] of wishes) {
+    it(`rejects nodes that do not ${words}`, () => {
+      const able = { ...node('b'), status: { ...node('b').status, ...status } }
+      assert.equal(new World(node('a')).why(pod(spec)), `0/1 nodes are available: 1 node(s) didn't ${words}.`)
+      assert.equal(new World(node('a'), able).run('b', pod()).where(pod(spec)), 'b')
+    })
+  }
+
+  it('counts what a Pod requests as a whole', () => {
+    assert.equal(new World(node('a')).why(pod({ resources: { requests: { cpu: '3' } } })), '0/1 nodes are available: 1 Insufficient cpu.')
+  })
+
+  it('takes the nominated node if the Pod fits there, though another is better', () => {
+    const world = new World(node('a'), node('b')).run('b', pod(asking('1')))
+    const nominated = (cpu: string): Pod => ({ ...pod(asking(cpu)), status: { nominatedNodeName: 'b' } })
+    assert.deepEqual([pod(asking('1')), nominated('1'), nominated('2')].map((one) => world.where(one)), ['a', 'b', 'a'])
+  })
+
   it('lets a toleration of the cordon pass', () => {
     const world = new World(node('a', { unschedulable: true }))
     assert.equal(world.where(pod({ tolerations: [{ key: 'node.kubernetes.io/unschedulable', operator: 'Exists' }] })), 'a')

@@ -1,7 +1,7 @@
 // The scheduler on the fake API: it binds, says why not, tries again when something changed, and stops with its work.
 // Single decisions are tested with the cycle.
 import assert from 'node:assert/strict'
-import type { Event, Node, Pod } from '../../../node/objects/generated/core-v1.ts'
+import type { Event, Node, PersistentVolumeClaim, Pod } from '../../../node/objects/generated/core-v1.ts'
 import { bindingsInFlightMost, volumeBindingTellMs } from '../../../node/scheduler/limits.ts'
 import { ControlPlane } from '../../support/control-plane.ts'
 import { makeClaim, makeClass } from '../../support/volume-fixtures.ts'
@@ -193,21 +193,72 @@ describe('scheduler / scheduler', () => {
     plane.addNode('a')
     addPod('low', { priority: 1 })
     await plane.run()
-    const towardsB = { preference: { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['b'] }] }, weight: 100 }
     const onA = { 'kubernetes.io/hostname': 'a' }
     addPod('high', { ...small, priority: 100, nodeSelector: onA })
-    addPod('mover', { ...small, priority: 100, affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [towardsB] } } })
+    addPod('mover', { ...small, priority: 100 })
     await plane.run()
     assert.deepEqual(['high', 'mover'].map((name) => plane.api.get<Pod>(`${path}/${name}`)?.status?.nominatedNodeName), ['a', 'a'])
     addPod('late', { ...small, priority: 50, nodeSelector: onA })
     await plane.run()
     plane.clock.advance(2_000)
     plane.addNode('b')
+    await plane.run()
     plane.api.remove(`${path}/low`)
     await plane.run()
-    plane.clock.advance(5_000)
+    plane.clock.advance(10_000)
     await plane.run()
     assert.deepEqual([nodeOf('high'), nodeOf('mover'), nodeOf('late')], ['a', 'b', 'a'])
+  })
+
+  const changePod = (name: string, change: (pod: Pod) => Pod): void => plane.api.change(`${path}/${name}`, change)
+  const afterBackoff = async (): Promise<void> => {
+    await plane.run()
+    plane.clock.advance(10_000)
+    await plane.run()
+  }
+
+  it('gives a waiting Pod the room that a resize has freed, once the kubelet has done it', async () => {
+    const sized = (cpu: string) => ({ name: 'c', resources: { requests: { cpu } } })
+    const running = (cpu: string): Pod['status'] => ({
+      phase: 'Running', containerStatuses: [{ ...sized(cpu), allocatedResources: { cpu }, image: '', imageID: '', ready: true, restartCount: 0 }],
+    })
+    plane.addNode('a')
+    addPod('large')
+    await plane.run()
+    addPod('waiting')
+    changePod('large', (pod) => ({ ...pod, spec: { ...pod.spec, containers: [sized('500m')] }, status: running('1500m') }))
+    await afterBackoff()
+    assert.equal(nodeOf('waiting'), undefined)
+    changePod('large', (pod) => ({ ...pod, status: running('500m') }))
+    await afterBackoff()
+    assert.equal(nodeOf('waiting'), 'a')
+  })
+
+  it('binds a Pod when a node says that it has the feature, and names the generation that waited', async () => {
+    plane.addNode('a')
+    addPod('isolated', { hostUsers: false })
+    await plane.run()
+    const waiting = plane.api.get<Pod>(`${path}/isolated`)
+    assert.match(waiting?.status?.conditions?.[0]?.message ?? '', /1 node\(s\) didn't support user namespaces/)
+    assert.equal(waiting?.status?.conditions?.[0]?.observedGeneration, 1)
+    const runtimeHandlers = [{ name: '', features: { userNamespaces: true } }]
+    plane.api.change('/api/v1/nodes/a', (node: Node) => ({ ...node, status: { ...node.status, runtimeHandlers } }))
+    await afterBackoff()
+    assert.equal(nodeOf('isolated'), 'a')
+  })
+
+  it('says where a Pod will go while its volume is made, and takes that back if the maker refuses', async () => {
+    const claims = '/api/v1/namespaces/default/persistentvolumeclaims'
+    const nominated = (): string | undefined => plane.api.get<Pod>(`${path}/p`)?.status?.nominatedNodeName
+    plane.addNode('a')
+    plane.api.put('/apis/storage.k8s.io/v1/storageclasses', makeClass({ metadata: { name: 'far' }, provisioner: 'example.com/far' }))
+    plane.api.put(claims, makeClaim({ storageClassName: 'far' }))
+    addPod('p', { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] })
+    await afterBackoff()
+    assert.deepEqual([nominated(), nodeOf('p')], ['a', undefined])
+    plane.api.change(`${claims}/data`, (claim: PersistentVolumeClaim) => ({ ...claim, metadata: { ...claim.metadata, annotations: {} } }))
+    await plane.run()
+    assert.equal(nominated(), undefined)
   })
 
   it('lets others have the thread between decisions that take long', async () => {

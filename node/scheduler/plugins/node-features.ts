@@ -1,0 +1,59 @@
+// A Pod goes only to a node that says that it can do what the Pod asks for: a kubelet would refuse it elsewhere, and its owner would
+// make it again and again. Source: Kubernetes concepts, Node Declared Features; API reference, NodeStatus.
+import type { Node, NodeRuntimeHandlerFeatures, PodSpec } from '../../objects/generated/core-v1.ts'
+import { featuresToRun } from '../../objects/pods/declared-features.ts'
+import type { Plugin } from '../types.ts'
+
+/** Something that not every node can do. */
+interface Feature {
+  readonly isWanted: (spec: PodSpec) => boolean
+  readonly isOffered: (node: Node, spec: PodSpec) => boolean
+  readonly reason: string
+}
+
+const declares = (name: string) => (node: Node): boolean => node.status?.declaredFeatures?.includes(name) === true
+
+/** Which handler a RuntimeClass stands for is left to the kubelet: here any will do. */
+const runtimeHas = (feature: keyof NodeRuntimeHandlerFeatures) => (node: Node, spec: PodSpec): boolean => {
+  const handlers = (node.status?.runtimeHandlers ?? []).filter(({ name = '' }) => spec.runtimeClassName !== undefined || name === '')
+  return handlers.some(({ features }) => features?.[feature] === true)
+}
+
+const features: readonly Feature[] = [
+  {
+    isWanted: ({ hostUsers }) => hostUsers === false,
+    isOffered: runtimeHas('userNamespaces'),
+    reason: "node(s) didn't support user namespaces",
+  },
+  {
+    isWanted: ({ volumes = [] }) => volumes.some(({ image }) => image !== undefined),
+    isOffered: declares('ImageVolume'),
+    reason: "node(s) didn't support image volumes",
+  },
+  {
+    isWanted: ({ securityContext }) => securityContext?.supplementalGroupsPolicy === 'Strict',
+    isOffered: ({ status }) => status?.features?.supplementalGroupsPolicy === true,
+    reason: "node(s) didn't support supplementalGroupsPolicy Strict",
+  },
+  {
+    isWanted: (spec) => featuresToRun(spec).length > 0,
+    isOffered: (node, spec) => featuresToRun(spec).every((name) => declares(name)(node)),
+    reason: "node(s) didn't match Pod's required features",
+  },
+]
+
+/** The plugin. */
+export const nodeFeatures: Plugin = {
+  name: 'NodeDeclaredFeatures', weight: 0,
+  prepare: ({ spec }) => {
+    if (spec === undefined) return {}
+    const wanted = features.filter(({ isWanted }) => isWanted(spec))
+    if (wanted.length === 0) return {}
+    return {
+      filter: () => ({ node }) => {
+        const reasons = wanted.filter(({ isOffered }) => !isOffered(node, spec)).map(({ reason }) => reason)
+        return reasons.length === 0 ? undefined : { reasons, preemptionHelps: false }
+      },
+    }
+  },
+}
