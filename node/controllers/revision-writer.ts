@@ -1,13 +1,13 @@
 // Writes the history of templates that revisions.ts plans: makes and renumbers ControllerRevisions, forgets old ones.
 // A name that is taken by another template is told to the caller, who counts the collision in its status.
 import type { ControllerRevision } from '../objects/generated/apps-v1.ts'
-import { sameJson } from '../objects/pods/fnv.ts'
 import { controllerOf } from '../objects/pods/owners.ts'
 import type { Client } from '../client/client.ts'
 import { isAlreadyExists } from '../client/errors.ts'
 import type { Informer } from '../client/informer.ts'
 import { controllerRevisions as revisionType } from '../client/resource-types.ts'
-import type { RevisionPlan } from './revisions.ts'
+import { type RevisionPlan, templateOf } from './revisions.ts'
+import { makesSamePods } from './same-template.ts'
 import { deleteObject } from './writing.ts'
 
 /** The revision of the current template as it is stored afterwards; undefined when its name belongs to another template. */
@@ -27,7 +27,7 @@ export async function writeRevision(client: Client, informer: Informer<Controlle
   } catch (error) {
     if (!isAlreadyExists(error)) throw error
     const found = await resource.get(name, namespace)
-    const isOurs = controllerOf(found.metadata)?.uid === controllerOf(plan.update.metadata)?.uid && sameJson(found.data, plan.update.data)
+    const isOurs = controllerOf(found.metadata)?.uid === controllerOf(plan.update.metadata)?.uid && makesSamePods(templateOf(found), templateOf(plan.update))
     if (isOurs) informer.assume(found)
     return isOurs ? found : undefined
   }

@@ -4,8 +4,10 @@
 import type { ControllerRevision } from '../objects/generated/apps-v1.ts'
 import type { PodTemplateSpec } from '../objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../objects/generated/meta-v1.ts'
-import { orderedJson, sameJson, shortHash } from '../objects/pods/fnv.ts'
+import { orderedJson, shortHash } from '../objects/pods/fnv.ts'
 import { controllerReference } from '../objects/pods/owners.ts'
+import { templateInOneSpelling } from '../objects/releases/spelling.ts'
+import { makesSamePods } from './same-template.ts'
 
 /** Label of a Pod: the name of its revision (StatefulSet) or its hash (DaemonSet). */
 export const revisionLabel = 'controller-revision-hash'
@@ -35,15 +37,22 @@ export type RevisionPlan =
 
 const byNumber = (a: ControllerRevision, b: ControllerRevision): number => a.revision - b.revision || ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1)
 
+/** One more. Beyond 2^53 the API keeps only some whole numbers, and it is the next of those. */
+function numberAfter(revision: number): number {
+  let step = 1
+  while (revision + step === revision) step *= 2
+  return revision + step
+}
+
 /** What the current template needs. `owner` is the kind of the owner; `collisions` make another name of the same template. */
 export function planRevision(owner: TemplateOwner, kind: string, revisions: readonly ControllerRevision[], collisions: number): RevisionPlan {
   const template = owner.spec?.template ?? {}
   const sorted = [...revisions].sort(byNumber)
   const last = sorted[sorted.length - 1]
-  const number = (last?.revision ?? 0) + 1
-  const equal = sorted.filter((one) => sameJson(templateOf(one), template)).at(-1)
+  const number = numberAfter(last?.revision ?? 0)
+  const equal = sorted.filter((one) => makesSamePods(templateOf(one), template)).at(-1)
   if (equal !== undefined) return equal === last ? { kind: 'found', update: equal } : { kind: 'renumber', update: equal, revision: number }
-  const hash = shortHash(`${orderedJson(template)} ${collisions}`)
+  const hash = shortHash(`${orderedJson(templateInOneSpelling(template))} ${collisions}`)
   const label = kind === 'DaemonSet' ? revisionLabel : 'controller.kubernetes.io/hash'
   const update: ControllerRevision = {
     metadata: {

@@ -127,7 +127,8 @@ function rollBeside(view: DaemonSetView, wanted: readonly Place[], most: number)
 function statusOf(view: DaemonSetView, places: readonly Place[]): DaemonSetStatus {
   const { set } = view
   const wanted = places.filter((place) => place.run)
-  const count = (is: (pod: Pod) => boolean): number => wanted.filter(({ pods }) => pods.some((pod) => !isEnding(pod) && is(pod))).length
+  // The oldest Pod stands for its node, so that a rollout is not over while one of the old template is left.
+  const count = (is: (pod: Pod) => boolean): number => wanted.filter(({ pods: [oldest] }) => oldest !== undefined && is(oldest)).length
   const available = count((pod) => isAvailable(view, pod))
   return {
     desiredNumberScheduled: wanted.length,
@@ -136,7 +137,7 @@ function statusOf(view: DaemonSetView, places: readonly Place[]): DaemonSetStatu
     numberReady: count(isPodReady), numberAvailable: available, numberUnavailable: wanted.length - available,
     updatedNumberScheduled: count((pod) => isNew(view, pod)),
     observedGeneration: Math.max(set.metadata.generation ?? 0, set.status?.observedGeneration ?? 0),
-    collisionCount: set.status?.collisionCount ?? 0,
+    collisionCount: set.status?.collisionCount,
   }
 }
 

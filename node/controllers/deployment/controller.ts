@@ -89,7 +89,8 @@ class DeploymentController implements Controller {
       case 'revision': {
         const { name = '', namespace, uid } = deployment.metadata
         const patch = { metadata: { uid, annotations: { [revisionAnnotation]: step.revision } } }
-        this.#deployments.assume(await this.#deps.client.resource(deploymentType).patch(name, namespace, patch))
+        // Written with the status, an annotation does not count as a new generation.
+        this.#deployments.assume(await this.#deps.client.resource(deploymentType).patch(name, namespace, patch, { subresource: 'status' }))
         return true
       }
       case 'delete':
@@ -163,7 +164,9 @@ class DeploymentController implements Controller {
   }
 }
 
-const counts = ['replicas', 'updatedReplicas', 'readyReplicas', 'availableReplicas', 'unavailableReplicas', 'observedGeneration', 'collisionCount'] as const
+const counts = [
+  'replicas', 'updatedReplicas', 'readyReplicas', 'availableReplicas', 'unavailableReplicas', 'terminatingReplicas', 'observedGeneration', 'collisionCount',
+] as const
 
 /** Counts that are zero may be absent in what the server stores; the order of conditions means nothing. */
 function sameStatus(now: DeploymentStatus | undefined, next: DeploymentStatus): boolean {

@@ -6,7 +6,8 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
-import { newReplicaSetOf, newSetAnnotations, nextRevision, revisionAnnotation, revisionOf, templateHash } from './revisions.ts'
+import { byRevision, revisionAnnotation } from '../../objects/pods/revision-numbers.ts'
+import { newReplicaSetOf, newSetAnnotations, nextRevision, templateHash } from './revisions.ts'
 import { boundsOf, newSetSize, rescale, type Resize, shrinkOld, sizeOf, wasResized } from './sizes.ts'
 import { foundCondition, isComplete, pauseCondition, plainStatus, rolloutStatus } from './status.ts'
 
@@ -114,7 +115,7 @@ function recreate(view: DeploymentView, fresh: ReplicaSet | undefined, old: read
 /** Old ReplicaSets beyond the history limit that have no Pods any more, oldest revision first. */
 function surplusHistory(deployment: Deployment, old: readonly ReplicaSet[]): readonly DeploymentStep[] {
   const limit = deployment.spec?.revisionHistoryLimit ?? 10
-  const cleanable = old.filter((set) => set.metadata.deletionTimestamp === undefined).sort((a, b) => revisionOf(a) - revisionOf(b))
+  const cleanable = old.filter((set) => set.metadata.deletionTimestamp === undefined).sort(byRevision)
   return cleanable.slice(0, Math.max(0, cleanable.length - limit))
     .filter((set) => (set.status?.replicas ?? 0) === 0 && sizeOf(set) === 0 && (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0))
     .map((set) => ({ kind: 'delete', set }))

@@ -3,9 +3,13 @@
 import type { Deployment, ReplicaSet } from '../../objects/generated/apps-v1.ts'
 import type { PodTemplateSpec } from '../../objects/generated/core-v1.ts'
 import { orderedJson, shortHash } from '../../objects/pods/fnv.ts'
+import { revisionAfter, revisionAnnotation, type RevisionNumber, revisionOf } from '../../objects/pods/revision-numbers.ts'
+import { templateInOneSpelling } from '../../objects/releases/spelling.ts'
+import { makesSamePods } from '../same-template.ts'
+
+export { revisionAnnotation, revisionOf }
 
 export const hashLabel = 'pod-template-hash'
-export const revisionAnnotation = 'deployment.kubernetes.io/revision'
 const historyAnnotation = 'deployment.kubernetes.io/revision-history'
 export const desiredAnnotation = 'deployment.kubernetes.io/desired-replicas'
 export const mostAnnotation = 'deployment.kubernetes.io/max-replicas'
@@ -21,7 +25,7 @@ const historyMostChars = 2_000
 
 type Annotations = { readonly [key: string]: string }
 
-/** The template without the label that the controller itself adds, as comparable text. */
+/** The template without the label that the controller itself adds, as the text that its hash is made of. */
 function templateText(template: PodTemplateSpec | undefined): string {
   const { [hashLabel]: _, ...labels } = template?.metadata?.labels ?? {}
   const metadata = { ...template?.metadata, labels, creationTimestamp: undefined }
@@ -30,12 +34,12 @@ function templateText(template: PodTemplateSpec | undefined): string {
 
 /** Fixed by the template and the number of name collisions so far. */
 export function templateHash(template: PodTemplateSpec, collisions: number): string {
-  return shortHash(`${templateText(template)} ${collisions === 0 ? '' : collisions}`)
+  return shortHash(`${templateText(templateInOneSpelling(template))} ${collisions === 0 ? '' : collisions}`)
 }
 
 /** Whether two templates make the same Pods: the label of the hash does not count. */
 export function sameTemplate(left: PodTemplateSpec | undefined, right: PodTemplateSpec | undefined): boolean {
-  return templateText(left) === templateText(right)
+  return makesSamePods(left, right, hashLabel)
 }
 
 /** Oldest first; equal times by name. */
@@ -51,25 +55,19 @@ export function newReplicaSetOf(deployment: Deployment, sets: readonly ReplicaSe
   return [...sets].sort(byAge).find((set) => sameTemplate(set.spec?.template, deployment.spec?.template))
 }
 
-/** 0 when the ReplicaSet carries none. */
-export function revisionOf(set: { readonly metadata: { readonly annotations?: Annotations | undefined } }): number {
-  const revision = Number(set.metadata.annotations?.[revisionAnnotation] ?? 0)
-  return Number.isInteger(revision) ? revision : 0
-}
-
 /** The number that the new ReplicaSet gets: one more than any old one has. */
-export function nextRevision(old: readonly ReplicaSet[]): number {
-  return Math.max(0, ...old.map(revisionOf)) + 1
+export function nextRevision(old: readonly ReplicaSet[]): RevisionNumber {
+  return revisionAfter(old.map(revisionOf).reduce((highest, one) => (one > highest ? one : highest), 0))
 }
 
 /** The new ReplicaSet's annotations: the Deployment's, its revision, and past revisions when it is used again. */
-export function newSetAnnotations(deployment: Deployment, set: ReplicaSet | undefined, revision: number): Annotations {
+export function newSetAnnotations(deployment: Deployment, set: ReplicaSet | undefined, revision: RevisionNumber): Annotations {
   const annotations: { [key: string]: string } = { ...set?.metadata.annotations }
   for (const [key, value] of Object.entries(deployment.metadata.annotations ?? {})) {
     if (!notCopied.has(key)) annotations[key] = value
   }
   const before = annotations[revisionAnnotation]
-  if (before !== undefined && Number(before) >= revision) return annotations
+  if (set !== undefined && revisionOf(set) >= revision) return annotations
   annotations[revisionAnnotation] = String(revision)
   if (before !== undefined) {
     const past = [...(annotations[historyAnnotation] ?? '').split(','), before].filter((one) => one !== '')

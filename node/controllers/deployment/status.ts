@@ -49,6 +49,7 @@ function counted(view: StatusView): DeploymentStatus {
     readyReplicas: sum(all, (one) => one.status?.readyReplicas),
     availableReplicas,
     unavailableReplicas: Math.max(0, totalSize(all) - availableReplicas),
+    terminatingReplicas: sum(all, (one) => one.status?.terminatingReplicas),
     collisionCount: view.collisions === 0 ? undefined : view.collisions,
     conditions,
   }

@@ -31,11 +31,13 @@ export interface Replicating<T extends ApiObject> {
   readonly name: string
   /** The object as a ReplicaSet; the same one each time. */
   readonly asSet: (object: T) => ReplicaSet
+  /** Whether its status counts the Pods that are being deleted. */
+  readonly countsTerminating: boolean
 }
 
 /** The ReplicaSet controller. */
 export function replicaSetController(deps: ControllerDeps): Controller {
-  return new ReplicaSetController(deps, { type: replicaSetType, name: 'replicaset', asSet: (replicaSet) => replicaSet })
+  return new ReplicaSetController(deps, { type: replicaSetType, name: 'replicaset', asSet: (replicaSet) => replicaSet, countsTerminating: true })
 }
 
 /** Runs for any kind that keeps a number of Pods. */
@@ -172,7 +174,8 @@ export class ReplicaSetController<T extends ApiObject> implements Controller {
   async #report(object: T, view: ReplicaSetView, failure: Failure | undefined): Promise<void> {
     const { replicaSet } = view
     const plain = failure === undefined ? undefined : { reason: failure.reason, message: failure.message }
-    const status = planStatus(view, plain, timestamp(this.#deps.clock.wallMs()))
+    const whole = planStatus(view, plain, timestamp(this.#deps.clock.wallMs()))
+    const status = this.#kind.countsTerminating ? whole : { ...whole, terminatingReplicas: undefined }
     if (sameStatus(replicaSet, status)) return
     await patchStatus(this.#deps.client, this.#sets, object, { ...status, conditions: status.conditions ?? null }).catch(ifNotFound(undefined))
   }
@@ -183,5 +186,6 @@ function sameStatus(replicaSet: ReplicaSet, next: NonNullable<ReplicaSet['status
   const now = replicaSet.status
   return now !== undefined && now.replicas === next.replicas && (now.fullyLabeledReplicas ?? 0) === next.fullyLabeledReplicas
     && (now.readyReplicas ?? 0) === next.readyReplicas && (now.availableReplicas ?? 0) === next.availableReplicas
+    && (now.terminatingReplicas ?? 0) === (next.terminatingReplicas ?? 0)
     && now.observedGeneration === next.observedGeneration && sameJson(now.conditions ?? [], next.conditions ?? [])
 }

@@ -5,7 +5,7 @@ import { isEqual } from '../../objects/access.ts'
 import type { ReplicaSet, ReplicaSetCondition, ReplicaSetStatus } from '../../objects/generated/apps-v1.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { containsLabels } from '../../objects/pods/label-match.ts'
-import { isPodActive, isPodAvailable, isPodReady, readySinceMs } from '../../objects/pods/lifecycle.ts'
+import { isPodActive, isPodAvailable, isPodReady, isPodTerminal, readySinceMs } from '../../objects/pods/lifecycle.ts'
 import { nameSuffix } from '../../objects/pods/fnv.ts'
 import { podBurst, progressWait } from '../limits.ts'
 import { podsToDelete } from './ranking.ts'
@@ -61,6 +61,7 @@ export function planStatus(view: ReplicaSetView, failure: { readonly reason: str
     fullyLabeledReplicas: active.filter((pod) => containsLabels(templateLabels, pod.metadata.labels)).length,
     readyReplicas: active.filter(isPodReady).length,
     availableReplicas: active.filter((pod) => isPodAvailable(pod, replicaSet.spec?.minReadySeconds ?? 0, nowMs)).length,
+    terminatingReplicas: view.pods.filter((pod) => pod.metadata.deletionTimestamp !== undefined && !isPodTerminal(pod)).length,
     observedGeneration: Math.max(replicaSet.metadata.generation ?? 0, replicaSet.status?.observedGeneration ?? 0),
     conditions: conditions.length === 0 ? undefined : conditions,
   }

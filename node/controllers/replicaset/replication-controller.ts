@@ -21,5 +21,5 @@ export function asReplicaSet(object: ReplicationController): ReplicaSet {
 
 /** The controller of replication controllers. */
 export function replicationController(deps: ControllerDeps): Controller {
-  return new ReplicaSetController(deps, { type: replicationControllers, name: 'replication', asSet: asReplicaSet })
+  return new ReplicaSetController(deps, { type: replicationControllers, name: 'replication', asSet: asReplicaSet, countsTerminating: false })
 }

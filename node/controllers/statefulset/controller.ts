@@ -91,11 +91,6 @@ class StatefulSetController implements Controller {
 
   async #carryOut(set: StatefulSet, step: StatefulSetStep): Promise<void> {
     if (step.kind === 'create') return this.#create(set, step.revision, step.ordinal)
-    const { namespace, name } = set.metadata
-    if (step.reason === 'RecreatingFailedPod' || step.reason === 'RecreatingTerminatedPod') {
-      const kind = step.reason === 'RecreatingFailedPod' ? 'failed' : 'terminated'
-      this.#tell(set, 'Warning', step.reason, `StatefulSet ${namespace}/${name} is recreating ${kind} Pod ${step.pod.metadata.name}`)
-    }
     await this.#delete(set, step.pod)
   }
 

@@ -5,6 +5,7 @@ import type { Job } from '../../objects/generated/batch-v1.ts'
 import type { ContainerStatus, Pod } from '../../objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 import { isPodReady, podCondition } from '../../objects/pods/lifecycle.ts'
+import { byRevision } from '../../objects/pods/revision-numbers.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import type { WorkloadObject } from '../convert/types.ts'
 import { serviceOf } from './kinds.ts'
@@ -58,8 +59,6 @@ const isEnding = ({ metadata }: Pod): boolean => metadata.deletionTimestamp !== 
 
 const isObserved = ({ metadata, status }: Deployment | DaemonSet): boolean => (status?.observedGeneration ?? 0) >= (metadata.generation ?? 1)
 
-const revisionOf = ({ metadata }: ReplicaSet): number => Number(metadata.annotations?.['deployment.kubernetes.io/revision'] ?? 0)
-
 function rolloutOfDeployment(deployment: Deployment, running: Running): Rollout {
   const wantedPods = deployment.spec?.replicas ?? 1
   if (!isObserved(deployment)) return { wantedPods, pods: [] }
@@ -67,7 +66,7 @@ function rolloutOfDeployment(deployment: Deployment, running: Running): Rollout 
   const isReady = replicas === wantedPods && updatedReplicas === wantedPods && availableReplicas >= wantedPods
   // While the old Pods stop first, the newest ReplicaSet is still theirs.
   const sets = updatedReplicas === 0 ? [] : ownedBy(running.replicaSets, deployment.metadata)
-  const newest = sets.toSorted((a, b) => revisionOf(a) - revisionOf(b)).at(-1)
+  const newest = sets.toSorted(byRevision).at(-1)
   const obstacle = holds(conditions, 'ReplicaFailure') ? 'its Pods are refused' : undefined
   return { stage: isReady ? 'ready' : undefined, wantedPods, pods: ownedBy(running.pods, newest?.metadata), obstacle }
 }

@@ -147,3 +147,23 @@ describe('controllers / deployment / plan', () => {
     assert.deepEqual(plan(of, []).steps, [])
   })
 })
+
+describe('controllers / deployment / revisions and counts', () => {
+  const numbered = (text: string): ReplicaSet => set(`r${text}`, 'old', 0, 0, { 'deployment.kubernetes.io/revision': text })
+  const after = (...texts: readonly string[]): string | undefined => {
+    const [step] = planDeployment({ deployment: deployment(1), sets: texts.map(numbered), pods: [], nowMs }).steps
+    return step?.kind === 'create' ? step.annotations['deployment.kubernetes.io/revision'] : undefined
+  }
+
+  it('counts revisions exactly in 64 bits, and overlooks what is none', () => {
+    assert.equal(after('3546343826724305832', '3546343826724305831'), '3546343826724305833')
+    assert.equal(after('9007199254740991'), '9007199254740992')
+    assert.equal(after('2', '1e9', '0x20', '9999999999999999999', '-7'), '3')
+  })
+
+  it('adds up the Pods that are being deleted', () => {
+    const ending = (one: ReplicaSet): ReplicaSet => ({ ...one, status: { replicas: 0, terminatingReplicas: 2 } })
+    const sets = [set('a', 'old', 0), set('b', 'new', 1)].map(ending)
+    assert.equal(planDeployment({ deployment: deployment(1), sets, pods: [], nowMs }).status.terminatingReplicas, 4)
+  })
+})
