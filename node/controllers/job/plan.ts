@@ -7,7 +7,10 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import { formatIndexes, indexOf } from '../../objects/pods/indexes.ts'
 import { podBurst } from '../limits.ts'
 import { jobEnding, successVerdict } from './policy.ts'
-import { backoffMs, holders, type IndexTrouble, isFinished, isIndexed, pendingIndexes, type Progress, progressOf, restartsOf, hasFailed, isTracked, troubleByIndex } from './progress.ts'
+import {
+  backoffMs, decisionOf, hasFailed, holders, type IndexTrouble, isFinished, isIndexed, isTracked, pendingIndexes, type Progress, progressOf, restartsOf,
+  troubleByIndex,
+} from './progress.ts'
 
 export interface JobView {
   readonly job: Job
@@ -21,6 +24,8 @@ export interface NewPod {
   readonly index: number | undefined
   /** How often the index has failed before. */
   readonly failures: number
+  /** How often it has in a way that a rule ignores. */
+  readonly ignored?: number | undefined
 }
 
 export interface JobPlan {
@@ -60,11 +65,12 @@ export function planJob(view: JobView): JobPlan {
   const news = (status.conditions ?? []).filter((one) => !before.some((old) => old.type === one.type && old.status === one.status))
   const waits = [waitMs, ...[...trouble].filter(([index]) => !progress.failedIndexes.has(index)).map(([, one]) => one.waitMs)].filter((ms) => ms > 0)
   const wanting = !isHeld && wantedActive(job, progress) > progress.active.length ? soonest(...waits) : undefined
-  // What is ended while the Job goes on, or only rests, must not count as failed: it loses its finalizer before it is deleted.
-  const uncounted = outcome === undefined ? surplus.filter(isTracked) : []
+  // What the Job ends counts as failed only if the Job fails. Otherwise it loses its finalizer before it is deleted.
+  const uncounted = outcome?.type === 'FailureTarget' ? [] : surplus.filter(isTracked)
   // A deadline that is over would ask for the next run at once, again and again, while the Pods take their time to end.
   const deadline = outcome === undefined ? deadlineInMs(view) : undefined
-  return { create, end: surplus, release: [...released(job, pods, status), ...uncounted], status, news, againAfterMs: soonest(wanting, deadline) }
+  const release = [...released(job, pods, status).filter((pod) => !progress.kept.has(pod)), ...uncounted]
+  return { create, end: surplus, release, status, news, againAfterMs: soonest(wanting, deadline) }
 }
 
 const soonest = (...times: readonly (number | undefined)[]): number | undefined => {
@@ -80,7 +86,7 @@ function released(job: Job, pods: readonly Pod[], status: JobStatus): readonly P
 
 function outcomeOf(view: JobView, progress: Progress): Outcome | undefined {
   const { job } = view
-  const decided = (job.status?.conditions ?? []).find((one) => (one.type === 'FailureTarget' || one.type === 'SuccessCriteriaMet') && one.status === 'True')
+  const decided = decisionOf(job)
   if (decided !== undefined) {
     return { type: decided.type === 'FailureTarget' ? 'FailureTarget' : 'SuccessCriteriaMet', reason: decided.reason ?? '', message: decided.message ?? '' }
   }
@@ -111,10 +117,10 @@ function failureOf(view: JobView, progress: Progress): { readonly reason: string
   return isOver && failed > 0 ? { reason: 'FailedIndexes', message: 'Job has failed indexes' } : undefined
 }
 
-/** When the Job started, or went on after its last rest: its deadline counts anew from there. */
+/** When the Job started, or went on after its last rest: its deadline counts anew from there. A Job that rests has no such time. */
 function startTimeOf({ job, nowMs }: JobView): string | undefined {
   const { startTime, conditions = [] } = job.status ?? {}
-  if (job.spec?.suspend === true) return startTime
+  if (job.spec?.suspend === true) return undefined
   const wasSuspended = conditions.some((one) => one.type === 'Suspended' && one.status === 'True')
   return wasSuspended || startTime === undefined ? timestamp(nowMs) : startTime
 }
@@ -158,7 +164,10 @@ function byUse(pods: readonly Pod[]): readonly Pod[] {
 function missing(job: Job, progress: Progress, trouble: ReadonlyMap<number, IndexTrouble>): readonly NewPod[] {
   const count = Math.min(podBurst, Math.max(0, wantedActive(job, progress) - holders(job, progress).length))
   if (!isIndexed(job)) return Array.from({ length: count }, () => ({ index: undefined, failures: 0 }))
-  return pendingIndexes(job, progress, count, trouble).map((index) => ({ index, failures: trouble.get(index)?.failures ?? 0 }))
+  return pendingIndexes(job, progress, count, trouble).map((index) => {
+    const { failures = 0, ignored = 0 } = trouble.get(index) ?? {}
+    return ignored === 0 ? { index, failures } : { index, failures, ignored }
+  })
 }
 
 function statusOf(view: JobView, progress: Progress, outcome: Outcome | undefined, isSuspended: boolean): JobStatus {
@@ -167,7 +176,7 @@ function statusOf(view: JobView, progress: Progress, outcome: Outcome | undefine
   const now = timestamp(nowMs)
   let conditions = withSuspension(old.conditions ?? [], isSuspended, now)
   const { noted, counted } = progress
-  const isCounted = noted.succeeded.length + noted.failed.length === 0
+  const isCounted = noted.succeeded.length + noted.failed.length + progress.kept.size === 0
   const isQuiet = progress.active.length === 0 && progress.terminating.length === 0
   if (outcome !== undefined) {
     conditions = withCondition(conditions, { type: outcome.type, status: 'True', reason: outcome.reason, message: outcome.message }, now)
@@ -176,7 +185,8 @@ function statusOf(view: JobView, progress: Progress, outcome: Outcome | undefine
   }
   const isComplete = conditions.some((one) => one.type === 'Complete')
   return {
-    startTime: startTimeOf(view),
+    // Who asks how long an ended Job ran needs a start, also if it was suspended at its end.
+    startTime: startTimeOf(view) ?? (outcome === undefined ? undefined : old.startTime ?? now),
     completionTime: isComplete ? old.completionTime ?? now : undefined,
     active: progress.active.length, ready: progress.ready, terminating: progress.terminating.length,
     succeeded: counted.succeeded, failed: counted.failed,

@@ -6,7 +6,7 @@ import { indexKey } from '../../objects/pods/indexes.ts'
 import { nameSuffix } from '../../objects/pods/fnv.ts'
 import { controllerReference } from '../../objects/pods/owners.ts'
 import type { NewPod } from './plan.ts'
-import { failureCountKey, trackingFinalizer } from './progress.ts'
+import { failureCountKey, ignoredCountKey, trackingFinalizer } from './progress.ts'
 
 /** Room for the suffix within a host name of 63. */
 const longestPrefix = 57
@@ -33,10 +33,11 @@ function prefixOf(job: Job, index: number | undefined): string {
 }
 
 /** The Pod as it is sent to the API. */
-export function podOf(job: Job, name: string, { index, failures }: NewPod): Pod {
+export function podOf(job: Job, name: string, { index, failures, ignored }: NewPod): Pod {
   const template = job.spec?.template
   const indexed = index === undefined ? undefined : { [indexKey]: String(index) }
-  const tried = job.spec?.backoffLimitPerIndex === undefined || index === undefined ? undefined : { [failureCountKey]: String(failures) }
+  const counts = { [failureCountKey]: String(failures), ...(ignored === undefined ? {} : { [ignoredCountKey]: String(ignored) }) }
+  const tried = job.spec?.backoffLimitPerIndex === undefined ? undefined : counts
   const spec = template?.spec
   return {
     metadata: {

@@ -1,7 +1,7 @@
 // What a Job has achieved so far: which of its Pods count, how often, and how long the next try waits. Pure.
 // A Pod carries a finalizer until it is counted, so that none is lost or counted twice: its uid is noted in the status first,
 // then the finalizer goes, then the number grows. Source: Kubernetes concepts, Jobs (tracking with finalizers).
-import type { Job, JobStatus } from '../../objects/generated/batch-v1.ts'
+import type { Job, JobCondition, JobStatus } from '../../objects/generated/batch-v1.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { indexOf, parseIndexes } from '../../objects/pods/indexes.ts'
 import { isPodActive, isPodReady, isPodTerminal } from '../../objects/pods/lifecycle.ts'
@@ -25,6 +25,8 @@ export interface Progress {
   readonly failedIndexes: ReadonlySet<number>
   /** Uids that the status notes: of Pods whose finalizer goes next. */
   readonly noted: { readonly succeeded: readonly string[]; readonly failed: readonly string[] }
+  /** Failed Pods that are not noted yet: each keeps the failures of its index until its successor has them. */
+  readonly kept: ReadonlySet<Pod>
   /** Numbers for the status, without what is only noted. */
   readonly counted: { readonly succeeded: number; readonly failed: number }
 }
@@ -63,14 +65,17 @@ export function progressOf(job: Job, pods: readonly Pod[]): Progress {
   // Of the others the status has the index already, or they were noted as failed when they were deleted, and their index wants another.
   const succeededIndexes = indexesAfter(job, status.completedIndexes, freshSucceeded)
   const failedIndexes = failedIndexesAfter(job, pods, succeededIndexes)
+  const isOpen = (index: number): boolean => !succeededIndexes.has(index) && !failedIndexes.has(index)
+  const kept = new Set(withoutSuccessor(job, pods, isOpen).filter((pod) => !isKnown(pod)))
+  const notedNow = freshFailed.filter((pod) => !kept.has(pod))
   const isDone = (known.succeeded.length - known.succeeded.filter(stillTracked).length)
   const isLost = (known.failed.length - known.failed.filter(stillTracked).length)
   return {
     active, terminating, ready: active.filter(isPodReady).length,
     succeeded: isIndexed(job) ? succeededIndexes.size : (status.succeeded ?? 0) + known.succeeded.length + freshSucceeded.length,
     failed: (status.failed ?? 0) + known.failed.length + freshFailed.length,
-    succeededIndexes, failedIndexes,
-    noted: { succeeded: [...known.succeeded.filter(stillTracked), ...uids(freshSucceeded)], failed: [...known.failed.filter(stillTracked), ...uids(freshFailed)] },
+    succeededIndexes, failedIndexes, kept,
+    noted: { succeeded: [...known.succeeded.filter(stillTracked), ...uids(freshSucceeded)], failed: [...known.failed.filter(stillTracked), ...uids(notedNow)] },
     counted: { succeeded: isIndexed(job) ? succeededIndexes.size : (status.succeeded ?? 0) + isDone, failed: (status.failed ?? 0) + isLost },
   }
 }
@@ -92,7 +97,8 @@ function failedIndexesAfter(job: Job, pods: readonly Pod[], succeeded: ReadonlyS
   const limit = job.spec?.backoffLimitPerIndex
   const known = parseIndexes(job.status?.failedIndexes ?? '', Number.MAX_SAFE_INTEGER)
   const indexes = new Set(typeof known === 'string' ? [] : known)
-  if (limit === undefined || !isIndexed(job)) return indexes
+  // The Pods that the Job ends itself, once its outcome is clear, do not make their indexes fail.
+  if (limit === undefined || !isIndexed(job) || decisionOf(job) !== undefined) return indexes
   for (const [index, list] of failuresByIndex(job, pods)) {
     if (!succeeded.has(index) && (failuresIn(list) > limit || list.some((pod) => givesUpIndex(job, pod)))) indexes.add(index)
   }
@@ -101,6 +107,26 @@ function failedIndexesAfter(job: Job, pods: readonly Pod[], succeeded: ReadonlyS
 
 /** Annotation of a Pod: how often its index had failed before. */
 export const failureCountKey = 'batch.kubernetes.io/job-index-failure-count'
+
+/** The same for failures that a rule ignores. */
+export const ignoredCountKey = 'batch.kubernetes.io/job-index-ignored-failure-count'
+
+const annotatedCount = (pod: Pod, key: string): number => Number(pod.metadata.annotations?.[key] ?? 0)
+
+/** How many Pods its index had before this one. */
+const attemptOf = (pod: Pod): number => annotatedCount(pod, failureCountKey) + annotatedCount(pod, ignoredCountKey)
+
+/** Of each index that will be tried again, the failed Pod whose successor is not made yet. Without it, a deleted Pod would take its count along. */
+function withoutSuccessor(job: Job, pods: readonly Pod[], isOpen: (index: number) => boolean): readonly Pod[] {
+  const isGoingOn = decisionOf(job) === undefined && job.metadata.deletionTimestamp === undefined
+  if (job.spec?.backoffLimitPerIndex === undefined || !isGoingOn) return []
+  const { completions = 0 } = job.spec
+  return [...Map.groupBy(pods, (pod) => indexOf(pod) ?? completions)].flatMap(([index, list]) => {
+    if (index >= completions || !isOpen(index) || list.some(isPodActive)) return []
+    const lastAttempt = Math.max(...list.map(attemptOf))
+    return list.filter((pod) => attemptOf(pod) === lastAttempt && isTracked(pod) && hasFailed(job, pod))
+  })
+}
 
 /** The Pods that failed and count, by their index. */
 function failuresByIndex(job: Job, pods: readonly Pod[]): ReadonlyMap<number, readonly Pod[]> {
@@ -111,18 +137,28 @@ function failuresByIndex(job: Job, pods: readonly Pod[]): ReadonlyMap<number, re
 
 /** Failures of the index whose failed Pods these are: also those whose Pods somebody has deleted since. */
 const failuresIn = (pods: readonly Pod[]): number =>
-  Math.max(pods.length, ...pods.map((pod) => Number(pod.metadata.annotations?.[failureCountKey] ?? 0) + 1))
+  Math.max(pods.length, ...pods.map((pod) => annotatedCount(pod, failureCountKey) + 1))
 
 /** What a Job whose indexes fail on their own account knows of those that did. */
 export interface IndexTrouble {
   readonly failures: number
+  /** Failures that a rule ignores. They only make the wait longer. */
+  readonly ignored: number
   /** Until it is tried again. */
   readonly waitMs: number
 }
 
 /** Of indexes that have failed, each for itself: one that always fails holds no other back. */
 export function troubleByIndex(job: Job, pods: readonly Pod[], nowMs: number): ReadonlyMap<number, IndexTrouble> {
-  return new Map([...failuresByIndex(job, pods)].map(([index, list]) => [index, { failures: failuresIn(list), waitMs: waitAfter(list.map(endedMs), failuresIn(list), nowMs) }]))
+  const failed = Map.groupBy(pods.filter((pod) => hasFailed(job, pod)), (pod) => indexOf(pod) ?? -1)
+  failed.delete(-1)
+  return new Map([...failed].map(([index, list]) => {
+    const ignoredPods = list.filter((pod) => isIgnored(job, pod))
+    const countedPods = list.filter((pod) => !ignoredPods.includes(pod))
+    const failures = Math.max(failuresIn(countedPods), ...ignoredPods.map((pod) => annotatedCount(pod, failureCountKey)))
+    const ignored = Math.max(...list.map((pod) => annotatedCount(pod, ignoredCountKey) + Number(ignoredPods.includes(pod))))
+    return [index, { failures, ignored, waitMs: waitAfter(list.map(endedMs), failures + ignored, nowMs) }]
+  }))
 }
 
 /** Pods in whose place no other may start yet. */
@@ -142,13 +178,15 @@ function endedMs(pod: Pod): number {
   const times = (pod.status?.containerStatuses ?? []).map((status) => status.state?.terminated?.finishedAt).filter((time) => time !== undefined)
   const last = Math.max(...times.map((time) => Date.parse(time)))
   if (Number.isFinite(last)) return last
-  return Date.parse(pod.metadata.deletionTimestamp ?? pod.metadata.creationTimestamp ?? '') || 0
+  const { creationTimestamp = '', deletionTimestamp, deletionGracePeriodSeconds = 0 } = pod.metadata
+  // The time of a deletion is that of the end of its grace.
+  return deletionTimestamp === undefined ? Date.parse(creationTimestamp) || 0 : Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1000
 }
 
-/** How long the next Pod waits because of failures since the last success; it doubles with each of them. */
+/** How long the next Pod waits because of failures since the last success; it doubles with each of them, ignored ones too. */
 export function backoffMs(job: Job, pods: readonly Pod[], nowMs: number): number {
   const lastSuccessMs = Math.max(0, ...pods.filter(hasSucceeded).map(endedMs))
-  const failures = pods.filter((pod) => hasFailed(job, pod) && !isIgnored(job, pod)).map(endedMs).filter((ms) => ms > lastSuccessMs)
+  const failures = pods.filter((pod) => hasFailed(job, pod)).map(endedMs).filter((ms) => ms > lastSuccessMs)
   return failures.length === 0 ? 0 : waitAfter(failures, failures.length, nowMs)
 }
 
@@ -163,6 +201,11 @@ export function restartsOf(job: Job, pods: readonly Pod[]): number {
   const running = pods.filter((pod) => pod.status?.phase === 'Running' || pod.status?.phase === 'Pending')
   const restarts = (pod: Pod): number => [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])].reduce((sum, status) => sum + status.restartCount, 0)
   return running.reduce((sum, pod) => sum + restarts(pod), 0)
+}
+
+/** The condition by which the Job's outcome is decided, if it is. */
+export function decisionOf(job: Job): JobCondition | undefined {
+  return job.status?.conditions?.find(({ type, status }) => (type === 'FailureTarget' || type === 'SuccessCriteriaMet') && status === 'True')
 }
 
 /** Whether the status has everything that it will ever have. */

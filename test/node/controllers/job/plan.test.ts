@@ -41,6 +41,41 @@ describe('controllers / job / plan', () => {
     assert.equal(planJob({ job: job({ parallelism: 0 }), pods: [], nowMs }).create.length, 0)
   })
 
+  it('keeps a deleted Pod until its successor has the failures of its index', () => {
+    const each = job({ completionMode: 'Indexed', backoffLimitPerIndex: 1 })
+    const evicted = pod('a', 'Running', { index: 0, ending: true })
+    const first = planJob({ job: each, pods: [evicted], nowMs })
+    assert.deepEqual([first.release, first.create], [[], [{ index: 0, failures: 1 }]])
+    const successor = podOf(each, 'b', { index: 0, failures: 1 })
+    const second = planJob({ job: { ...each, status: first.status }, pods: [evicted, successor], nowMs })
+    assert.deepEqual([second.release, second.status.uncountedTerminatedPods?.failed], [[evicted], ['a']])
+    const evictedToo = { ...evicted, metadata: { ...evicted.metadata, annotations: successor.metadata.annotations } }
+    assert.equal(planJob({ job: each, pods: [evictedToo], nowMs }).status.failedIndexes, '0')
+  })
+
+  it('waits after a failure that a rule ignores, and tells the next Pod of it', () => {
+    const podFailurePolicy = { rules: [{ action: 'Ignore', onExitCodes: { operator: 'In', values: [1] } }] }
+    const justNow = pod('a', 'Failed', { endedAt: '2026-01-01T00:59:59Z' })
+    assert.equal(planJob({ job: job({ podFailurePolicy }), pods: [justNow], nowMs }).againAfterMs, 9_000)
+    const each = job({ completionMode: 'Indexed', backoffLimitPerIndex: 0, podFailurePolicy })
+    assert.deepEqual(planJob({ job: each, pods: [pod('a', 'Failed', { index: 0 })], nowMs }).create, [{ index: 0, failures: 0, ignored: 1 }])
+  })
+
+  it('does not count the Pods that it ends after its success, nor fail their indexes after its failure', () => {
+    const indexed = { completionMode: 'Indexed', completions: 2, parallelism: 2 }
+    const running = pod('b', 'Running', { index: 1 })
+    const won = planJob({ job: job({ ...indexed, successPolicy: { rules: [{ succeededCount: 1 }] } }), pods: [pod('a', 'Succeeded', { index: 0 }), running], nowMs })
+    assert.ok(won.end.includes(running) && won.release.includes(running))
+    const strict = { ...indexed, backoffLimitPerIndex: 0, maxFailedIndexes: 0 }
+    const lost = planJob({ job: job(strict), pods: [pod('a', 'Failed', { index: 0 }), running], nowMs })
+    const after = planJob({ job: job(strict, lost.status), pods: [pod('b', 'Running', { index: 1, ending: true })], nowMs })
+    assert.equal(after.status.failedIndexes, '0')
+  })
+
+  it('has no start while it is suspended', () => {
+    assert.equal(planJob({ job: job({ suspend: true }), pods: [], nowMs }).status.startTime, undefined)
+  })
+
   it('notes an ended Pod before its finalizer goes, and counts it after', () => {
     const first = planJob({ job: job({ completions: 2 }), pods: [pod('a', 'Succeeded')], nowMs })
     assert.deepEqual(first.status.uncountedTerminatedPods, { succeeded: ['a'], failed: [] })
