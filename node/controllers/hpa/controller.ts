@@ -172,7 +172,8 @@ class HpaController implements Controller {
     await this.#writeStatus(hpa, statusAfter(hpa, { ...plan, conditions }, current, problem === undefined ? plan.replicas : undefined, nowMs))
   }
 
-  async #writeStatus(hpa: HorizontalPodAutoscaler, status: HorizontalPodAutoscalerStatus): Promise<void> {
+  async #writeStatus(hpa: HorizontalPodAutoscaler, found: HorizontalPodAutoscalerStatus): Promise<void> {
+    const status = { ...found, observedGeneration: hpa.metadata.generation }
     // The API shows no metrics as null.
     const comparable = (one: HorizontalPodAutoscalerStatus | undefined): object => ({ ...one, currentMetrics: one?.currentMetrics ?? [] })
     if (sameJson(comparable(status), comparable(hpa.status))) return

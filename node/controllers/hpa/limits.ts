@@ -2,7 +2,7 @@
 
 /** How often each autoscaler is looked at. The reference takes 15 s; measures are 5 s apart here. */
 export const syncEveryMs = 5_000
-/** A ratio of use to target this near to one changes nothing. */
+/** A ratio of use to target this near to one changes nothing, without a behavior that says otherwise. */
 export const tolerance = 0.1
 /** For this long after a Pod's start its processor use counts only from when it was ready. */
 export const cpuInitializationMs = 300_000

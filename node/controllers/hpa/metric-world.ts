@@ -22,7 +22,7 @@ export type MetricResult =
   | { readonly ok: false; readonly reason: string; readonly message: string; readonly outer: string }
 
 /** What all metrics of one autoscaler are judged by. A text stands for measures that could not be had. */
-export interface MetricWorld extends Pick<MetricInput, 'currentReplicas' | 'pods' | 'nowMs'> {
+export interface MetricWorld extends Pick<MetricInput, 'tolerance' | 'currentReplicas' | 'pods' | 'nowMs'> {
   readonly metrics: readonly PodMetrics[] | string
   /** What other servers measure, by the metric that wants it. */
   readonly outside: ReadonlyMap<MetricSpec, readonly OutsideValue[] | string>

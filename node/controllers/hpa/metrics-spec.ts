@@ -49,7 +49,7 @@ function resourceMetric(world: MetricWorld, spec: MetricSpec, resource: string, 
   if (target === undefined) return refuse('invalid resource metric source: neither an average utilization target nor an average value (usage) target was set')
   const uses = usesOf(world, resource, container)
   if (typeof uses === 'string') return refuse(`failed to get ${resource} ${what}: unable to get metrics for resource ${resource}: ${uses}`)
-  const proposal = proposeReplicas({ resource, container, target, uses, currentReplicas: world.currentReplicas, pods: world.pods, nowMs: world.nowMs })
+  const proposal = proposeReplicas({ ...world, resource, container, target, uses })
   if (!proposal.ok) return refuse(`failed to get ${resource} ${what}: ${proposal.message}`)
   const current = { averageValue: millisText(proposal.averageMillis), ...(proposal.percent === undefined ? {} : { averageUtilization: proposal.percent }) }
   const status: MetricStatus = isContainer

@@ -6,9 +6,9 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { LabelSelector } from '../../objects/generated/meta-v1.ts'
 import { formatQuantity, quantity, quantityMillis } from '../../objects/quantity.ts'
 import { formatLabelSelector, selectorOf } from '../../objects/selector.ts'
-import { tolerance } from './limits.ts'
 import type { MetricResult, MetricWorld, OutsideValue } from './metric-world.ts'
 import { proposeReplicas } from './replicas.ts'
+import { isTolerated } from './tolerance.ts'
 
 export interface OutsideRequest {
   readonly group: 'custom.metrics.k8s.io' | 'external.metrics.k8s.io'
@@ -36,7 +36,6 @@ export function outsideRequest(spec: MetricSpec, namespace: string, podSelector:
 
 const millisOf = (text: string): number => quantityMillis(quantity(text))
 const millisText = (millis: number): string => formatQuantity({ nanos: BigInt(millis) * 1_000_000n, format: 'DecimalSI' })
-const isNear = (ratio: number): boolean => Math.abs(1 - ratio) <= tolerance
 
 function readyPods(pods: readonly Pod[]): number {
   return pods.filter(({ status }) => status?.phase === 'Running' && status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') === true).length
@@ -48,16 +47,16 @@ interface Whole {
 }
 
 /** The proposal for one value that all Pods bring about together. */
-function forWhole({ currentReplicas, pods }: MetricWorld, target: MetricTarget, millis: number): Whole | string {
+function forWhole({ currentReplicas, pods, tolerance }: MetricWorld, target: MetricTarget, millis: number): Whole | string {
   if (target.averageValue !== undefined) {
     const each = millisOf(target.averageValue)
-    const replicas = isNear(millis / (each * currentReplicas)) ? currentReplicas : Math.ceil(millis / each)
+    const replicas = isTolerated(millis / (each * currentReplicas), tolerance) ? currentReplicas : Math.ceil(millis / each)
     return { replicas, current: { averageValue: millisText(Math.ceil(millis / currentReplicas)) } }
   }
   if (target.value === undefined) return 'neither a value target nor an average value target was set'
   if (pods.length === 0) return 'no pods returned by selector while calculating replica count'
   const ratio = millis / millisOf(target.value)
-  return { replicas: isNear(ratio) ? currentReplicas : Math.ceil(ratio * readyPods(pods)), current: { value: millisText(millis) } }
+  return { replicas: isTolerated(ratio, tolerance) ? currentReplicas : Math.ceil(ratio * readyPods(pods)), current: { value: millisText(millis) } }
 }
 
 /** A selector as the reference prints it in the name of a metric. */
@@ -89,8 +88,7 @@ export function outsideMetric(world: MetricWorld, spec: MetricSpec, values: read
 function forPods(world: MetricWorld, { type }: MetricSpec, { metric, target }: NonNullable<MetricSpec['pods']>, values: readonly OutsideValue[], refuse: (message: string) => MetricResult): MetricResult {
   if (target.averageValue === undefined) return refuse('no average value target was set')
   const uses = new Map(values.map(({ describedObject, value }) => [describedObject?.name ?? '', { millis: millisOf(value), atMs: world.nowMs, windowMs: 0 }]))
-  const { currentReplicas, pods, nowMs } = world
-  const proposal = proposeReplicas({ resource: metric.name, container: '', target: { kind: 'average', millis: millisOf(target.averageValue) }, uses, currentReplicas, pods, nowMs })
+  const proposal = proposeReplicas({ ...world, resource: metric.name, container: '', target: { kind: 'average', millis: millisOf(target.averageValue) }, uses })
   if (!proposal.ok) return refuse(proposal.message)
   const status: MetricStatus = { type, pods: { metric, current: { averageValue: millisText(proposal.averageMillis) } } }
   return { ok: true, replicas: proposal.replicas, name: `pods metric ${metric.name}`, status }

@@ -7,6 +7,7 @@ import { computeMetric } from './metrics-spec.ts'
 import type { MetricWorld } from './metric-world.ts'
 import { limitReplicas } from './rate.ts'
 import type { History, Reason } from './rate.ts'
+import { toleranceOf } from './tolerance.ts'
 
 export type Conditions = readonly HorizontalPodAutoscalerCondition[]
 
@@ -14,7 +15,7 @@ export interface Warning extends Reason {
   readonly type: 'Warning'
 }
 
-export interface PlanInput extends Omit<MetricWorld, 'namespace'> {
+export interface PlanInput extends Omit<MetricWorld, 'namespace' | 'tolerance'> {
   readonly hpa: HorizontalPodAutoscaler
   /** Label selector of the target's Pods, as its scale shows it; empty when it has none. */
   readonly selector: string
@@ -64,7 +65,8 @@ function wantedReplicas(input: PlanInput, conditions: Conditions): Wanted {
   }
   if (input.selectorProblem !== undefined) return failed([input.selectorProblem, computing(input.selectorProblem.message)], input.selectorProblem)
   const specs = hpa.spec?.metrics ?? []
-  const results = specs.map((spec) => computeMetric({ ...input, namespace: hpa.metadata.namespace ?? '' }, spec))
+  const world = { ...input, namespace: hpa.metadata.namespace ?? '', tolerance: toleranceOf(hpa.spec?.behavior) }
+  const results = specs.map((spec) => computeMetric(world, spec))
   const good = results.filter((result) => result.ok)
   const bad = results.filter((result) => !result.ok)
   const metrics = good.map((result) => result.status)

@@ -3,8 +3,10 @@
 // Source: Kubernetes documentation, "Horizontal Pod Autoscaling: algorithm details".
 import { assert } from '../../../protocol/base/assert.ts'
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
+import { specRequests } from '../../objects/pods/requests.ts'
 import { quantity, quantityMillis } from '../../objects/quantity.ts'
-import { cpuInitializationMs, initialReadinessMs, tolerance } from './limits.ts'
+import { cpuInitializationMs, initialReadinessMs } from './limits.ts'
+import { isTolerated, type Tolerance } from './tolerance.ts'
 
 /** What a Pod uses of the resource, in thousandths of its unit. */
 export interface PodUse {
@@ -21,6 +23,8 @@ export interface MetricInput {
   /** Only this container counts; all of a Pod when empty. */
   readonly container: string
   readonly target: Target
+  /** The default when absent. */
+  readonly tolerance?: Tolerance
   readonly currentReplicas: number
   readonly pods: readonly Pod[]
   /** By the name of the Pod. */
@@ -70,17 +74,31 @@ function group({ pods, uses, resource, nowMs }: MetricInput): Groups {
 function requestsOf({ pods, resource, container }: MetricInput): ReadonlyMap<string, number> | string {
   const requests = new Map<string, number>()
   for (const pod of pods) {
-    const lasting = (pod.spec?.initContainers ?? []).filter((one) => one.restartPolicy === 'Always')
-    const all: readonly Container[] = [...lasting, ...(pod.spec?.containers ?? [])]
-    let millis = 0
-    for (const one of all.filter((each) => container === '' || each.name === container)) {
-      const request = one.resources?.requests?.[resource]
-      if (request === undefined) return `missing request for ${resource} in container ${one.name} of Pod ${nameOf(pod)}`
-      millis += quantityMillis(quantity(request))
-    }
+    const isWhole = container === '' && Object.keys(pod.spec?.resources?.requests ?? {}).length > 0
+    const millis = isWhole ? requestOfPod(pod, resource) : requestOfContainers(pod, resource, container)
+    if (typeof millis === 'string') return millis
     requests.set(nameOf(pod), millis)
   }
   return requests
+}
+
+/** Of a Pod that has requests as a whole. Its containers need none. */
+function requestOfPod(pod: Pod, resource: string): number | string {
+  const request = specRequests(pod.spec ?? { containers: [] }).get(resource)
+  if (request === undefined) return `missing pod-level request for ${resource} in Pod ${nameOf(pod)}`
+  return resource === 'cpu' ? request : request * 1000
+}
+
+function requestOfContainers(pod: Pod, resource: string, container: string): number | string {
+  const lasting = (pod.spec?.initContainers ?? []).filter((one) => one.restartPolicy === 'Always')
+  const all: readonly Container[] = [...lasting, ...(pod.spec?.containers ?? [])]
+  let millis = 0
+  for (const one of all.filter((each) => container === '' || each.name === container)) {
+    const request = one.resources?.requests?.[resource]
+    if (request === undefined) return `missing request for ${resource} in container ${one.name} of Pod ${nameOf(pod)}`
+    millis += quantityMillis(quantity(request))
+  }
+  return millis
 }
 
 interface Ratio {
@@ -106,7 +124,7 @@ function fallbackMillis(target: Target, request: number): number {
 
 /** The proposal of one metric. */
 export function proposeReplicas(input: MetricInput): Proposal {
-  const { pods, target, currentReplicas } = input
+  const { pods, target, tolerance, currentReplicas } = input
   const refuse = (message: string): Proposal => ({ ok: false, message })
   if (pods.length === 0) return refuse('no pods returned by selector while calculating replica count')
   const { ready, unready, missing, counted } = group(input)
@@ -118,13 +136,13 @@ export function proposeReplicas(input: MetricInput): Proposal {
   const { ratio, averageMillis, percent } = first
   const answer = (replicas: number): Proposal => ({ ok: true, replicas, averageMillis, percent })
   const grows = unready.length > 0 && ratio > 1
-  if (!grows && missing.length === 0) return answer(Math.abs(1 - ratio) <= tolerance ? currentReplicas : Math.ceil(ratio * ready))
+  if (!grows && missing.length === 0) return answer(isTolerated(ratio, tolerance) ? currentReplicas : Math.ceil(ratio * ready))
   if (ratio < 1) for (const name of missing) counted.set(name, fallbackMillis(target, requests.get(name) ?? 0))
   else if (ratio > 1) for (const name of missing) counted.set(name, 0)
   if (grows) for (const name of unready) counted.set(name, 0)
   const damped = ratioOf(counted, requests, target)?.ratio ?? ratio
   assert(damped >= 0, 'a ratio of use is not negative')
-  if (Math.abs(1 - damped) <= tolerance || (ratio < 1 && damped > 1) || (ratio > 1 && damped < 1)) return answer(currentReplicas)
+  if (isTolerated(damped, tolerance) || (ratio < 1 && damped > 1) || (ratio > 1 && damped < 1)) return answer(currentReplicas)
   const replicas = Math.ceil(damped * counted.size)
   const turns = (damped < 1 && replicas > currentReplicas) || (damped > 1 && replicas < currentReplicas)
   return answer(turns ? currentReplicas : replicas)

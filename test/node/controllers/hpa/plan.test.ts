@@ -27,6 +27,21 @@ function input(current: number, use: string, spec: Partial<HorizontalPodAutoscal
 const shown = (plan: ReturnType<typeof planScale>): readonly string[] => plan.conditions.map((one) => `${one.type}=${one.status} ${one.reason}`)
 
 describe('controllers / hpa / plan', () => {
+  it('has a tolerance for each direction', () => {
+    const wish = (use: string, behavior: HorizontalPodAutoscalerSpec['behavior']): string => planScale(input(8, use, { maxReplicas: 20, behavior })).why
+    const [above, below] = ['cpu resource utilization (percentage of request) above target', 'All metrics below target']
+    const eager = { scaleUp: { tolerance: '0.01' }, scaleDown: { tolerance: '500m' } }
+    deepEqual(['63m', '45m'].map((use) => wish(use, undefined)), ['', below])
+    deepEqual(['63m', '45m', '20m'].map((use) => wish(use, eager)), [above, '', below])
+  })
+
+  it('holds use against what a Pod requests as a whole', () => {
+    const whole = (name: string, requests: { [name: string]: string }): Pod => ({ ...pod(name), spec: { containers: [{ name: 'web' }], resources: { requests } } })
+    const planOf = (requests: { [name: string]: string }) => planScale(input(3, '240m', {}, { pods: ['p0', 'p1', 'p2'].map((name) => whole(name, requests)) }))
+    equal(planOf({ cpu: '200m' }).replicas, 6)
+    match(planOf({ memory: '1Gi' }).warnings[0]?.message ?? '', /missing pod-level request for cpu in Pod p0/)
+  })
+
   it('grows when its metric is above the target', () => {
     const plan = planScale(input(3, '120m'))
     deepEqual([plan.replicas, plan.why], [6, 'cpu resource utilization (percentage of request) above target'])
