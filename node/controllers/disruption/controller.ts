@@ -17,7 +17,9 @@ import { selects } from '../../objects/pods/label-match.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { candidates } from '../label-index.ts'
-import { planDisruption } from './plan.ts'
+import { hasUnmanagedPods, planDisruption } from './plan.ts'
+
+const unmanagedMessage = 'Some of the selected Pods have no owner that says how many there should be, and are not expected. Give minAvailable as a number to count them.'
 
 /** The disruption controller. */
 export function disruptionController(deps: ControllerDeps): Controller {
@@ -60,6 +62,7 @@ export function disruptionController(deps: ControllerDeps): Controller {
     const plan = planDisruption({ budget, pods: selected, scaleOf: (pod) => scaleOf(pod, asked), nowMs: deps.clock.wallMs() })
     const about = referenceTo(budgetType, budget)
     if (selected.length === 0) events.event(about, 'Normal', 'NoPods', 'No matching pods found')
+    if (hasUnmanagedPods(budget, selected)) events.event(about, 'Warning', 'UnmanagedPods', unmanagedMessage)
     if (plan.failure !== undefined) events.event(about, 'Warning', 'CalculateExpectedPodCountFailed', `Failed to calculate the number of expected pods: ${plan.failure}`)
     await report(budget, plan.status)
     return { againAfterMs: plan.againAfterMs }

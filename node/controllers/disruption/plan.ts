@@ -49,6 +49,12 @@ export function planDisruption(view: DisruptionView): DisruptionPlan {
   }
 }
 
+/** Whether the budget counts from what owners want, and selects a Pod that has no owner. */
+export function hasUnmanagedPods({ spec }: PodDisruptionBudget, pods: readonly Pod[]): boolean {
+  const asksOwners = spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === 'string'
+  return asksOwners && pods.some((pod) => controllerOf(pod.metadata) === undefined)
+}
+
 /** Evicted Pods that are still there: they count as gone, unless nothing becomes of it for long. */
 function unconfirmed(budget: PodDisruptionBudget, pods: readonly Pod[], nowMs: number): { readonly [pod: string]: string } {
   const noted = Object.entries(budget.status?.disruptedPods ?? {})
@@ -60,7 +66,7 @@ function unconfirmed(budget: PodDisruptionBudget, pods: readonly Pod[], nowMs: n
 
 function expectationOf(view: DisruptionView, pods: readonly Pod[]): { readonly expectedPods: number; readonly desiredHealthy: number } | string {
   const { minAvailable, maxUnavailable } = view.budget.spec ?? {}
-  if (maxUnavailable === undefined && typeof minAvailable === 'number') return { expectedPods: pods.length, desiredHealthy: minAvailable }
+  if (maxUnavailable === undefined && typeof minAvailable === 'number') return { expectedPods: view.pods.length, desiredHealthy: minAvailable }
   if (maxUnavailable === undefined && minAvailable === undefined) return { expectedPods: pods.length, desiredHealthy: 0 }
   const scales = new Map<string, number>()
   for (const pod of pods) {

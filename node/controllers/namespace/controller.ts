@@ -1,15 +1,17 @@
 // Empties a namespace that is being deleted and then lets it go: everything of every kind in it is deleted, and when nothing
 // is left the finalizer `kubernetes` is taken away. What other controllers must finish first (finalizers) is waited for.
-// Kinds are searched side by side, and again only where something was left, until nothing is: then all are, once more.
+// Pods go first, so that none runs on without its NetworkPolicies and Secrets.
+// The other kinds are searched side by side, and again only where something was left, until nothing is: then all are, once more.
 // Source: Kubernetes concepts, Namespaces; the finalize subresource.
 import { Slots } from '../../base/slots.ts'
 import type { WorkResult } from '../../base/work-queue.ts'
 import { ApiError, isNotFound } from '../../client/errors.ts'
-import { groupVersion, namespaces as namespaceType, type ResourceType } from '../../client/resource-types.ts'
+import { groupVersion, namespaces as namespaceType, pods as podType, type ResourceType } from '../../client/resource-types.ts'
+import type { ApiObject } from '../../client/types.ts'
 import type { Namespace } from '../../objects/generated/core-v1.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { namespaceKindsAtOnce, namespaceRecheckMs } from '../limits.ts'
-import { type NamespaceFindings, planConditions, type Remainder } from './plan.ts'
+import { holdsOthersBack, type NamespaceFindings, planConditions, type Remainder, remainderOf } from './plan.ts'
 
 const finalizer = 'kubernetes'
 
@@ -61,7 +63,10 @@ class NamespaceController implements Controller {
 
   async #empty({ metadata: { name = '', uid = '' } }: Namespace): Promise<NamespaceFindings> {
     const left = this.#left.get(uid)
-    if (left !== undefined) {
+    if (left === undefined) {
+      const ofPods = await this.#endPods(name)
+      if (ofPods !== undefined) return ofPods
+    } else {
       const findings = await this.#emptyKinds(name, uid, left)
       if (this.#left.has(uid)) return findings
     }
@@ -74,13 +79,24 @@ class NamespaceController implements Controller {
     }
   }
 
+  /** Undefined when the other kinds may follow. */
+  async #endPods(name: string): Promise<NamespaceFindings | undefined> {
+    try {
+      const pods = await this.#searches.run(() => this.#deleteAll(name, podType))
+      return pods.some(holdsOthersBack) ? { discoveryError: undefined, contentErrors: [], remainders: [remainderOf(podType, pods)] } : undefined
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error
+      return { discoveryError: undefined, contentErrors: [error.message], remainders: [] }
+    }
+  }
+
   async #emptyKinds(name: string, uid: string, types: readonly ResourceType[]): Promise<NamespaceFindings> {
     const contentErrors: string[] = []
     const remainders: Remainder[] = []
     const left: ResourceType[] = []
     await Promise.all(types.map((type) => this.#searches.run(async () => {
       try {
-        const remainder = await this.#emptyKind(name, type)
+        const remainder = remainderOf(type, await this.#deleteAll(name, type))
         remainders.push(remainder)
         if (remainder.objects > 0) left.push(type)
       } catch (error) {
@@ -96,16 +112,13 @@ class NamespaceController implements Controller {
     return { discoveryError: undefined, contentErrors: contentErrors.sort(), remainders }
   }
 
-  async #emptyKind(namespace: string, type: ResourceType): Promise<Remainder> {
+  /** Answers what is left. */
+  async #deleteAll<T extends ApiObject>(namespace: string, type: ResourceType<T>): Promise<readonly T[]> {
     const client = this.#deps.client.resource(type)
-    const resource = type.group === '' ? type.resource : `${type.resource}.${type.group}`
     const before = await client.list({ namespace })
     const isUntouched = before.items.some((one) => one.metadata.deletionTimestamp === undefined)
     if (isUntouched) await client.deleteCollection({ namespace }, { propagationPolicy: 'Background' })
-    const left = isUntouched ? (await client.list({ namespace })).items : before.items
-    const finalizers = new Map<string, number>()
-    for (const name of left.flatMap((one) => one.metadata.finalizers ?? [])) finalizers.set(name, (finalizers.get(name) ?? 0) + 1)
-    return { resource, objects: left.length, finalizers }
+    return isUntouched ? (await client.list({ namespace })).items : before.items
   }
 
   async #report(namespace: Namespace, findings: NamespaceFindings): Promise<void> {

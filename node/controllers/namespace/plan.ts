@@ -1,8 +1,12 @@
 // What a namespace that is being deleted tells about itself: the conditions that `kubectl describe namespace` shows. Pure.
 // Source: Kubernetes API reference, NamespaceStatus; reasons and messages are those of the reference's controller.
 import { timestamp } from '../../base/clock.ts'
-import type { NamespaceCondition } from '../../objects/generated/core-v1.ts'
+import type { ResourceType } from '../../client/resource-types.ts'
+import type { ApiObject } from '../../client/types.ts'
+import type { NamespaceCondition, Pod } from '../../objects/generated/core-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
+import { hasStopped } from '../job/policy.ts'
+import { trackingFinalizer } from '../job/progress.ts'
 
 /** What one kind still has in the namespace. */
 export interface Remainder {
@@ -17,6 +21,18 @@ export interface NamespaceFindings {
   readonly discoveryError: string | undefined
   readonly contentErrors: readonly string[]
   readonly remainders: readonly Remainder[]
+}
+
+/** Sums up the objects that are left of a kind. */
+export function remainderOf({ group, resource }: Pick<ResourceType, 'group' | 'resource'>, left: readonly ApiObject[]): Remainder {
+  const finalizers = new Map<string, number>()
+  for (const name of left.flatMap((one) => one.metadata.finalizers ?? [])) finalizers.set(name, (finalizers.get(name) ?? 0) + 1)
+  return { resource: group === '' ? resource : `${resource}.${group}`, objects: left.length, finalizers }
+}
+
+/** Whether the rest of the namespace waits for this Pod. Not for one that only its Job keeps: that may want a successor first, which cannot come. */
+export function holdsOthersBack(pod: Pod): boolean {
+  return !hasStopped(pod) || (pod.metadata.finalizers ?? []).some((name) => name !== trackingFinalizer)
 }
 
 /** The conditions, or undefined when they are the same as before. */

@@ -12,13 +12,13 @@ import { leases as leaseType, nodes as nodeType, persistentVolumeClaims as claim
 import type { Node, NodeCondition, Pod, Taint } from '../../objects/generated/core-v1.ts'
 import { fencedPodsAnnotation, fenceMore, fenceText } from '../../objects/pods/fence.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
-import { evictionTime } from '../../objects/pods/tolerations.ts'
 import { isUniquePod } from '../../objects/unique-pods.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { heartbeatLimitMs, outageLookMs, takeoverPollMs } from '../limits.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
 import { Outages } from './outages.ts'
-import { brakeUntilMs, healthOf, mayForget, memberOf, type NodeHealth, planTaints, reachable, toldConditions, unknownConditions } from './plan.ts'
+import { brakeUntilMs, evictionOf, healthOf, mayForget, memberOf, type NodeHealth, planTaints, reachable, toldConditions, unknownConditions } from './plan.ts'
+import { TaintTimes } from './taint-times.ts'
 
 const leaseNamespace = 'kube-node-lease'
 const nodeIndex = 'node'
@@ -38,6 +38,8 @@ class NodeLifecycleController implements Controller {
   readonly #claims
   readonly #leases
   readonly #events
+  readonly #evictions
+  readonly #taintTimes: TaintTimes
   readonly #outages: Outages
   /** When a lease's renewal was first seen here; leases count only for nodes that are no members. */
   readonly #renewals = new Map<string, { readonly renewTime: string; readonly seenMs: number }>()
@@ -52,6 +54,8 @@ class NodeLifecycleController implements Controller {
     this.#leases = deps.informers.of(leaseType)
     this.#pods.addIndex(nodeIndex, (pod) => (pod.spec?.nodeName === undefined ? [] : [pod.spec.nodeName]))
     this.#events = deps.events('node-controller')
+    this.#evictions = deps.events('taint-eviction-controller')
+    this.#taintTimes = new TaintTimes(deps.clock)
     this.#outages = new Outages(deps)
   }
 
@@ -69,6 +73,7 @@ class NodeLifecycleController implements Controller {
     const node = this.#nodes.cache.get(key)
     if (node === undefined) {
       this.#renewals.delete(key)
+      this.#taintTimes.forget(key)
       return settled
     }
     const member = memberOf(key, this.#membership.members())
@@ -76,7 +81,7 @@ class NodeLifecycleController implements Controller {
     const health = member === undefined ? (byLease?.health ?? 'alive') : healthOf(member)
     // Asked at the same time: a machine that is gone takes long not to answer.
     const [marked, isOutage] = await Promise.all([this.#markWithUniquePods(node, health), member !== undefined && this.#outages.isOutage(member, node)])
-    const evictInMs = await this.#treatPods(marked, health, isOutage)
+    const evictInMs = await this.#treatPods(this.#taintTimes.dated(marked), health, isOutage)
     const waits = [byLease?.againInMs, evictInMs, isOutage ? outageLookMs : undefined].filter((one) => one !== undefined)
     return waits.length === 0 ? settled : { againAfterMs: Math.min(...waits) }
   }
@@ -154,7 +159,7 @@ class NodeLifecycleController implements Controller {
 
   #isDue(pod: Pod, node: Node): boolean {
     const nowMs = this.#deps.clock.wallMs()
-    const eviction = pod.metadata.deletionTimestamp === undefined ? evictionTime(pod, node.spec?.taints, nowMs) : undefined
+    const eviction = pod.metadata.deletionTimestamp === undefined ? evictionOf(pod, node.spec?.taints, nowMs) : undefined
     return eviction?.kind === 'at' && eviction.atMs <= nowMs
   }
 
@@ -171,11 +176,11 @@ class NodeLifecycleController implements Controller {
       return undefined
     }
     const nowMs = this.#deps.clock.wallMs()
-    const eviction = evictionTime(current, taints, nowMs)
+    const eviction = evictionOf(current, taints, nowMs)
     if (eviction.kind === 'never') return undefined
     if (eviction.atMs > nowMs) return eviction.atMs - nowMs
     const { namespace, name } = current.metadata
-    this.#events.event(referenceTo(podType, current), 'Normal', 'TaintManagerEviction', `Marking for deletion Pod ${namespace}/${name}`)
+    this.#evictions.event(referenceTo(podType, current), 'Normal', 'TaintManagerEviction', `Marking for deletion Pod ${namespace}/${name}`)
     await this.#tell(current, { isGone: false, leaves: true })
     await this.#delete(current, false)
     return undefined
@@ -189,7 +194,7 @@ class NodeLifecycleController implements Controller {
     const nowMs = this.#deps.clock.wallMs()
     const waits: number[] = []
     const due = pods.map((pod) => this.#pods.cache.get(keyOf(pod)) ?? pod).filter((pod) => {
-      const eviction = pod.metadata.deletionTimestamp === undefined ? evictionTime(pod, node.spec?.taints, nowMs) : undefined
+      const eviction = pod.metadata.deletionTimestamp === undefined ? evictionOf(pod, node.spec?.taints, nowMs) : undefined
       if (eviction?.kind === 'at' && eviction.atMs > nowMs) waits.push(eviction.atMs - nowMs)
       return eviction === undefined || (eviction.kind === 'at' && eviction.atMs <= nowMs)
     })
@@ -198,7 +203,7 @@ class NodeLifecycleController implements Controller {
     else if (due.length > 0) {
       await this.#fence(name, due)
       for (const pod of due) {
-        this.#events.event(referenceTo(podType, pod), 'Normal', 'TaintManagerEviction', `Replacing Pod ${keyOf(pod)}: the lease of its node ${name} is over`)
+        this.#evictions.event(referenceTo(podType, pod), 'Normal', 'TaintManagerEviction', `Replacing Pod ${keyOf(pod)}: the lease of its node ${name} is over`)
         await this.#forget(pod)
       }
     }

@@ -7,7 +7,7 @@ import type { Node, NodeCondition, Pod, Taint } from '../../objects/generated/co
 import { podCondition, withPodCondition } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
-import { taintNotReady, taintUnreachable, taintUnschedulable } from '../../objects/pods/tolerations.ts'
+import { type Eviction, evictionTime, taintNotReady, taintUnreachable, taintUnschedulable } from '../../objects/pods/tolerations.ts'
 import { brakeHoldMs, brakeLeastPeers } from '../limits.ts'
 
 /** `gone`: nothing that runs there can be reached or asked. */
@@ -88,6 +88,13 @@ export function brakeUntilMs(members: readonly MemberView[], nowMs: number): num
   return Math.max(...lately.map((one) => one.sinceMs)) + brakeHoldMs
 }
 
+/** When the taints drive the Pod away. One that came after a user's taint has its whole time from its own beginning. */
+export function evictionOf(pod: Pod, taints: readonly Taint[] | undefined, nowMs: number): Eviction {
+  const { creationTimestamp = '' } = pod.metadata
+  const isNewcomer = (taint: Taint): boolean => !ownKeys.has(taint.key) && (taint.timeAdded ?? '') < creationTimestamp
+  return evictionTime(pod, taints?.map((taint) => (isNewcomer(taint) ? { ...taint, timeAdded: creationTimestamp } : taint)), nowMs)
+}
+
 /** Says in a Pod why it goes, for its owner's rules about failures. */
 const disruption = { type: 'DisruptionTarget', status: 'True', reason: 'DeletionByTaintManager', message: 'Taint manager: deleting due to NoExecute taint' }
 
@@ -96,7 +103,7 @@ export function toldConditions(pod: Pod, told: { readonly isGone: boolean; reado
   const ready = podCondition(pod, 'Ready')
   const next = [
     ...(told.isGone && ready !== undefined && ready.status !== 'False' ? [{ ...ready, status: 'False' }] : []),
-    ...(told.leaves && podCondition(pod, disruption.type) === undefined ? [disruption] : []),
+    ...(told.leaves && podCondition(pod, disruption.type) === undefined ? [{ ...disruption, observedGeneration: pod.metadata.generation }] : []),
   ]
   return next.length === 0 ? undefined : { conditions: next.reduce((conditions, one) => withPodCondition(conditions, one, timestamp(nowMs)), pod.status?.conditions ?? []) }
 }

@@ -7,7 +7,9 @@ import { endedPodsKept } from '../limits.ts'
 /** Why a Pod may be collected, or undefined; `ask`: only when its node is really gone from the API. */
 export function reasonToCollect(pod: Pod, isNodeKnown: (name: string) => boolean): 'unscheduled' | 'ask' | undefined {
   const nodeName = pod.spec?.nodeName ?? ''
-  if (nodeName === '') return pod.metadata.deletionTimestamp === undefined ? undefined : 'unscheduled'
+  const { deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata
+  // One without grace waits for its finalizers: to delete it again changes nothing.
+  if (nodeName === '') return deletionTimestamp === undefined || deletionGracePeriodSeconds === 0 ? undefined : 'unscheduled'
   return isNodeKnown(nodeName) ? undefined : 'ask'
 }
 
