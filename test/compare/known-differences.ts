@@ -52,6 +52,38 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason: 'A patch that names another `uid` is a conflict (409), as an update is, and not invalid (422).',
     id: / metadata\.uid = |uid/, sorts: ['code'], real: /^422 .*metadata\.uid: .*field is immutable/, ours: /^409 .*UID in precondition/,
   },
+  {
+    because: 'meant', reason: "The scheduler names the taint that keeps a Pod off, and `shoal why` makes a toleration of it.",
+    inStories: true, where: /untolerated taint/, real: /(?<=taint)\(s\)/, ours: /(?<=taint) \{[^}]*\}/,
+  },
+  {
+    because: 'meant', reason: 'The scheduler does not speak of claims of devices to a Pod that has none.',
+    inStories: true, where: /nodes are available/, real: /no new claims to deallocate, /,
+  },
+  {
+    because: 'meant', reason: 'Where a claim holds a Pod back, the real scheduler ends its message with an inner error, and Shoal with what preemption could do.',
+    inStories: true, where: /unbound immediate PersistentVolumeClaims/, real: /not found/, ours: /preemption: .* for scheduling\./,
+  },
+  {
+    because: 'meant', reason: "Endpoints do not carry the time of their last cause, which serves only kube-proxy's metrics.",
+    inStories: true, where: /^Endpoint.*last-change-trigger-time/,
+  },
+  {
+    because: 'meant', reason: 'The empty EndpointSlice of a Service without Pods is replaced, not filled, so the next one counts from 1.',
+    inStories: true, id: /^endpoints-(?!headless|by-hand)/, where: /^EndpointSlice .*: metadata\.generation/,
+  },
+  {
+    because: 'meant', reason: 'While a namespace waits for its Pods, it says that they remain. The real one says that all content is removed, and that this has failed.',
+    inStories: true, id: /^namespace-deletion/, where: /^Namespace .*\[Namespace(ContentRemaining|DeletionContentFailure)\]/,
+  },
+  {
+    because: 'meant', reason: 'A budget that selects Pods without an owner says so in fewer words, and without a Go struct.',
+    inStories: true, where: /^Event .* UnmanagedPods/, real: /(?<=controllermanager: ).*/, ours: /(?<=controllermanager: ).*/,
+  },
+  {
+    because: 'newer', reason: 'A Job that is suspended loses its start time.',
+    inStories: true, id: /^job-suspend/, where: /^Job .*: status\.startTime/,
+  },
 ]
 
 /** The entry that explains a difference in the case or story with this id. */
