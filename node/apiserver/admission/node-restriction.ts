@@ -18,6 +18,7 @@ import { folderFinalizer } from '../../objects/volumes/annotations.ts'
 import { copiedAt, copyOf } from '../../objects/volumes/snapshots.ts'
 import { forbidden, notFound } from '../status.ts'
 import { findFresh } from './find-fresh.ts'
+import { audienceRefusal } from './token-audiences.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
 
 /** Why a node may not write this; undefined if it may. */
@@ -209,7 +210,8 @@ function judgeSlice({ operation, object }: AdmissionRequest, node: string): Answ
 }
 
 /** Tokens are for Pods that run on the node, and die with them. */
-async function judgeToken({ namespace, object }: AdmissionRequest, node: string, world: AdmissionWorld): Promise<Answer> {
+async function judgeToken(request: AdmissionRequest, node: string, world: AdmissionWorld): Promise<Answer> {
+  const { namespace, object } = request
   const bound = objectIn(object, 'spec', 'boundObjectRef')
   const [name, uid] = [stringIn(bound, 'name'), stringIn(bound, 'uid')]
   if (stringIn(bound, 'apiVersion') !== 'v1' || stringIn(bound, 'kind') !== 'Pod' || name === '') return 'node requested token not bound to a pod'
@@ -217,7 +219,7 @@ async function judgeToken({ namespace, object }: AdmissionRequest, node: string,
   const pod = await findFresh(world, '', 'pods', namespace, name)
   if (pod === undefined) throw notFound({ group: '', resource: 'pods' }, name)
   if (uid !== stringIn(pod, 'metadata', 'uid')) return `the UID in the bound object reference (${uid}) does not match the UID in record. The object might have been deleted and then recreated`
-  return homeOf(pod) === node ? undefined : 'node requested token bound to a pod scheduled on a different node'
+  return homeOf(pod) === node ? audienceRefusal(request, pod, world) : 'node requested token bound to a pod scheduled on a different node'
 }
 
 const kubeletSigners: readonly string[] = ['kubernetes.io/kubelet-serving', 'kubernetes.io/kube-apiserver-client-kubelet']

@@ -3,7 +3,7 @@
 import { timestamp } from '../../base/clock.ts'
 import { endlessSeconds, tokenMostSeconds } from '../../identity/limits.ts'
 import { tokenIssuer } from '../../identity/tokens.ts'
-import type { BoundObject } from '../../identity/tokens.ts'
+import type { BoundObject, TokenSubject } from '../../identity/tokens.ts'
 import { numberIn, objectIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { isObject, metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -38,14 +38,15 @@ async function requestToken({ rest, tokens }: SubresourceDeps, call: Call, targe
     account = findObject(rest, '', 'serviceaccounts', namespace, name)
   }
   if (account === undefined) throw notFound(definition, name)
+  const uid = stringIn(metadataOf(account), 'uid')
+  checkAccount(metadataOf(object), { namespace, name, uid })
   const askedSeconds = lifeSeconds(object)
-  const bound = await boundObject(rest, namespace, object)
+  const bound = await boundObject(rest, namespace, name, object)
   const seconds = Math.min(askedSeconds, bound?.kind === 'Secret' ? endlessSeconds : tokenMostSeconds)
   const shortened = seconds === askedSeconds ? [] : [`requested expiration of ${askedSeconds} seconds shortened to ${seconds} seconds`]
   const asked = stringsIn(object, 'spec', 'audiences')
   const audiences = asked.length === 0 ? [tokenIssuer] : asked
   const isProjected = seconds === projectedSeconds && bound?.kind === 'Pod' && asked.length === 0
-  const uid = stringIn(metadataOf(account), 'uid')
   const subject = { namespace, name, uid, ...(bound === undefined ? {} : { bound }) }
   const issued = await tokens.issue(subject, audiences, isProjected ? tokenMostSeconds : seconds)
   if (issued === undefined) throw serviceUnavailable('no peer that holds the key of service account tokens can be reached')
@@ -53,10 +54,24 @@ async function requestToken({ rest, tokens }: SubresourceDeps, call: Call, targe
   const spec: JsonObject = { audiences, expirationSeconds: seconds, boundObjectRef: objectOrNull(object) }
   const value: JsonObject = {
     kind: 'TokenRequest', apiVersion: 'authentication.k8s.io/v1',
-    metadata: { name, namespace, creationTimestamp: timestamp(rest.clock.wallMs()) },
+    metadata: { name, namespace, uid, creationTimestamp: timestamp(rest.clock.wallMs()) },
     spec, status: { token: issued.token, expirationTimestamp: timestamp(shownMs) },
   }
   return { kind: 'value', code: 201, value, warnings: [...warnings, ...shortened] }
+}
+
+/** A request may say which account it means. With the uid it gets no token of one that was made anew under the same name. */
+function checkAccount(meant: JsonObject, { namespace, name, uid }: TokenSubject): void {
+  const other = (field: string, own: string): string | undefined => (['', own].includes(stringIn(meant, field)) ? undefined : stringIn(meant, field))
+  const [otherName, otherUid] = [other('name', name), other('uid', uid)]
+  if (other('namespace', namespace) !== undefined) throw badRequest('the namespace of the provided object does not match the namespace sent on the request')
+  if (otherName !== undefined) {
+    const detail = `Invalid value: ${JSON.stringify(otherName)}: must match the service account name if specified`
+    throw invalid(requestKind, name, [{ type: 'FieldValueInvalid', field: 'metadata.name', detail }])
+  }
+  if (otherUid === undefined) return
+  const why = `the UID in the token request (${otherUid}) does not match the UID of the service account (${uid})`
+  throw conflict({ group: requestKind.group, resource: requestKind.kind }, name, why)
 }
 
 const objectOrNull = (object: JsonObject): JsonObject | null => {
@@ -73,7 +88,7 @@ function lifeSeconds(object: JsonObject): number {
   return seconds
 }
 
-async function boundObject(rest: Rest, namespace: string, object: JsonObject): Promise<BoundObject | undefined> {
+async function boundObject(rest: Rest, namespace: string, account: string, object: JsonObject): Promise<BoundObject | undefined> {
   const ref = objectOrNull(object)
   if (ref === null) return undefined
   const apiVersion = stringIn(ref, 'apiVersion')
@@ -86,6 +101,9 @@ async function boundObject(rest: Rest, namespace: string, object: JsonObject): P
   if (look() === undefined) await rest.storage.freshForWrite()
   const found = look()
   if (found === undefined) throw notFound({ group: '', resource }, name)
+  if (kind === 'Pod' && (stringIn(found, 'spec', 'serviceAccountName') || 'default') !== account) {
+    throw badRequest(`cannot bind token for serviceaccount ${JSON.stringify(account)} to pod running with different serviceaccount name.`)
+  }
   const uid = stringIn(metadataOf(found), 'uid')
   const asked = stringIn(ref, 'uid')
   if (asked !== '' && asked !== uid) throw conflict({ group: '', resource }, name, `the UID in the bound object reference (${asked}) does not match the UID in record. The object might have been deleted and then recreated`)

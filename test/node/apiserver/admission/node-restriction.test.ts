@@ -13,7 +13,9 @@ const podOf = (name: string, nodeName: string, metadata: JsonObject = {}, spec: 
 const mirrorOf = (spec: JsonObject = {}, metadata: JsonObject = {}): JsonObject => podOf('made-up', 'mynode', { annotations: mirror, ownerReferences: [owner], ...metadata }, spec)
 
 const stored: { readonly [key: string]: JsonObject } = {
-  'pods ns/mine': podOf('mine', 'mynode'), 'pods ns/other': podOf('other', 'othernode'), 'pods ns/unbound': podOf('unbound', ''), 'nodes /mynode': { metadata: { name: 'mynode', uid: 'mynode-uid' } },
+  'pods ns/mine': podOf('mine', 'mynode'),
+  'pods ns/asking': podOf('asking', 'mynode', {}, { volumes: [{ name: 'api', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } }] }),
+  'pods ns/other': podOf('other', 'othernode'), 'pods ns/unbound': podOf('unbound', ''), 'nodes /mynode': { metadata: { name: 'mynode', uid: 'mynode-uid' } },
 }
 
 interface Asked {
@@ -159,7 +161,7 @@ describe('apiserver / admission / node restriction', () => {
     const bound = (name: string, uid = `${name}-uid`, more: JsonObject = {}): JsonObject => ({ apiVersion: 'v1', kind: 'Pod', name, uid, ...more })
     const unbound = 'node requested token not bound to a pod'
     await expect([
-      ['its own', token(bound('mine')), 'yes'], ['to nothing', token(), unbound], ['to a Secret', token(bound('mine', 'x', { kind: 'Secret' })), unbound], ['to a Node', token(bound('mynode', 'x', { kind: 'Node' })), unbound],
+      ['its own', token(bound('asking')), 'yes'], ['to nothing', token(), unbound], ['to a Secret', token(bound('mine', 'x', { kind: 'Secret' })), unbound], ['to a Node', token(bound('mynode', 'x', { kind: 'Node' })), unbound],
       ['to any of that name', token(bound('mine', '')), 'node requested token with a pod binding without a uid'], ['to none', token(bound('none')), 'pods "none" not found'],
       ['to an older one', token(bound('mine', 'older')), 'the UID in the bound object reference (older) does not match the UID in record. The object might have been deleted and then recreated'],
       ['of another', token(bound('other')), 'node requested token bound to a pod scheduled on a different node'],
