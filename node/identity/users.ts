@@ -15,6 +15,14 @@ export const mastersGroup = 'system:masters'
 export const frontProxy = 'front-proxy-client'
 export const nodesGroup = 'system:nodes'
 
+/** Facts of a user: which credential he came with, the id of his personal kubeconfig, and the OpenID provider at which his session began. */
+export const credentialFact = 'authentication.kubernetes.io/credential-id'
+export const kubeconfigFact = 'shoal.dev/kubeconfig'
+export const issuerFact = 'shoal.dev/issuer'
+
+/** The attribute of a certificate's subject that has the user's uid. */
+export const uidAttribute = '1.3.6.1.4.1.57683.2'
+
 /** A request without credentials. */
 export const anonymousUser: User = { name: 'system:anonymous', groups: [unauthenticatedGroup] }
 
