@@ -23,7 +23,9 @@ import type { JsonObject } from '../objects/json.ts'
 import type { ResourceDefinition } from '../resources/types.ts'
 import type { StateReader } from '../store/types.ts'
 import type { AdmissionOptions } from './admission/types.ts'
-import type { Fence } from './call.ts'
+import { Auditing } from './audit/auditing.ts'
+import type { AuditPlace } from './audit/desk.ts'
+import type { Call, Fence } from './call.ts'
 import { Aggregation } from './aggregation.ts'
 import { Cohorts } from './flow/cohorts.ts'
 import { FlowControl } from './flow/flow-control.ts'
@@ -35,6 +37,7 @@ import { Connections } from './http/connections.ts'
 import { Front } from './http/front.ts'
 import { Listener } from './http/listener.ts'
 import type { ServingCertificate } from './http/listener.ts'
+import { answerTeamPath } from './http/team-paths.ts'
 import { inProcessTransport } from './in-process.ts'
 import type { ClientRecorder, InProcessDeps } from './in-process.ts'
 import { issuerAnswer } from './documents/issuer.ts'
@@ -48,6 +51,8 @@ import { allObjects, findObject } from './rest.ts'
 import type { Ids, IsGuest, Rest } from './rest.ts'
 import { ServerPaths } from './documents/server-paths.ts'
 import { Storage } from './storage.ts'
+import { Authenticator } from './team/authenticator.ts'
+import { OpenStreams } from './team/open-streams.ts'
 import { KubeletUsage } from './usage/kubelet-usage.ts'
 import type { UnstoredDeps } from './unstored/types.ts'
 import { Upgrades } from './streams/upgrades.ts'
@@ -80,6 +85,8 @@ export interface ApiServerDeps {
   readonly release: () => Release
   /** Whether a living peer runs the controllers, or the scheduler. */
   readonly isWorking: UnstoredDeps['isWorking']
+  /** Where this peer keeps its audit log. Without it nothing is audited. */
+  readonly audit?: AuditPlace
   /** Without it no image can be uploaded. */
   readonly images?: ImageUploads
   /** What paths of our own, such as `/shoal/peers`, answer to those who may read them. */
@@ -108,6 +115,7 @@ export class ApiServer implements Startable {
   readonly #listeners: readonly Listener[]
   readonly #logger: Logger
   readonly #upgrades: Upgrades
+  readonly #auditing: Auditing
   readonly #isMember: IsMember
   readonly #judge: JudgePerson
   #port = 0
@@ -120,6 +128,14 @@ export class ApiServer implements Startable {
     this.storage = new Storage(deps)
     const rest = restOf(deps, this.storage, options)
     this.tokens = new Tokens({ clock: deps.clock, keys: deps.tokenKeys, sign: deps.signToken, random: deps.ids, uidOf: (kind, namespace, name) => uidOf(rest, kind, namespace, name) })
+    const common = { storage: this.storage, clock: deps.clock, logger: this.#logger, metrics: deps.metrics }
+    const authenticator = new Authenticator({ ...common, tokens: this.tokens, outdated: (certificate) => this.#outdated(certificate) })
+    const auditing = this.#auditing = new Auditing({ ...common, place: deps.audit, uid: () => deps.ids.uid() })
+    const team = {
+      authenticator, auditing,
+      openStreams: new OpenStreams({ ...common, authenticator, hasQuorum: () => deps.agreed.quorum() }),
+      teamPaths: (call: Call) => answerTeamPath({ rest, authenticator, auditing }, call),
+    }
     const aggregation = new Aggregation({ rest, clock: deps.clock, certificate: deps.proxyCertificate })
     let documents: Promise<OpenApi> | undefined
     // Nothing in the daemon reads them, and they bring all texts of `kubectl explain` with them.
@@ -140,10 +156,10 @@ export class ApiServer implements Startable {
     const connections = new Connections(room, deps.clock, deps.metrics)
     const { mainWaitedMs = () => 0 } = deps
     const areProcessorsShort = shortageOf(deps.clock, mainWaitedMs, shortageShare)
-    const front = new Front({ handler, pace: new WatchPace(deps.clock, areProcessorsShort), flows: new FlowControl(rest, deps.clock), room, connections, tokens: this.tokens, outdated: (certificate) => this.#outdated(certificate), storage: this.storage, readableNamespaces: (user) => readableNamespaces(user, namespaceNames(rest), rest.rbac), renderer, clock: deps.clock, logger: this.#logger, metrics: deps.metrics })
+    const front = new Front({ handler, pace: new WatchPace(deps.clock, areProcessorsShort), flows: new FlowControl(rest, deps.clock), room, connections, tokens: this.tokens, ...team, storage: this.storage, readableNamespaces: (user) => readableNamespaces(user, namespaceNames(rest), rest.rbac), renderer, clock: deps.clock, logger: this.#logger, metrics: deps.metrics })
     this.#upgrades = new Upgrades({ front, handler, aggregation, rest, renderer, kubelets: deps.kubelets, logger: this.#logger })
     const pace = new InformerPace(deps.clock, shortageOf(deps.clock, mainWaitedMs, informerShortageShare))
-    this.#inProcess = { handler, pace, storage: this.storage, clock: deps.clock, record: clientRecorder(deps.metrics) }
+    this.#inProcess = { handler, pace, auditing, storage: this.storage, clock: deps.clock, record: clientRecorder(deps.metrics) }
     deps.metrics.lookUp(() => [lookedUp(unavailableServices, [...allObjects(rest, 'apiregistration.k8s.io', 'apiservices')].map((service) => [{ name: stringIn(service, 'metadata', 'name') }, isAway(service) ? 1 : 0]))])
     const cohorts = new Cohorts(deps.clock, areProcessorsShort, () => room.taken('reads') + room.taken('writes'))
     this.#listeners = options.addresses.map(() => new Listener(options.serving, {
@@ -170,6 +186,7 @@ export class ApiServer implements Startable {
   async stop(): Promise<void> {
     this.#upgrades.close()
     await Promise.all(this.#listeners.map((listener) => listener.close()))
+    await this.#auditing.flush()
   }
 
   /** Who has just joined through another peer is no stranger: before that is said, this peer's copy is brought up to date. */

@@ -6,6 +6,7 @@ import type { Readable, Writable } from 'node:stream'
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import type { ClientCertificate } from '../identity/authentication.ts'
+import { uidAttribute } from '../identity/users.ts'
 
 export type Headers = { readonly [name: string]: string | readonly string[] }
 
@@ -59,6 +60,9 @@ export interface Sink {
 
 /** What a connection is known by while it is open. */
 export const connectionOf = ({ remoteAddress = '', remotePort = 0, localAddress = '' }: Pick<Socket, 'remoteAddress' | 'remotePort' | 'localAddress'>): string => `${remoteAddress} ${remotePort} ${localAddress}`
+
+/** The client's address in the name of a connection. */
+export const addressOf = (connection: string): string => connection.split(' ')[0] ?? ''
 
 const names = new WeakMap<object, string>()
 
@@ -114,11 +118,15 @@ export function clientCertificate(socket: TLSSocket): ClientCertificate | undefi
 
 function readCertificate(socket: TLSSocket): ClientCertificate | undefined {
   if (!socket.authorized) return socket.getPeerX509Certificate() === undefined ? undefined : unverified
-  const { subject, subjectaltname: alternativeNames, valid_to: validTo } = socket.getPeerCertificate()
+  const { subject, subjectaltname: alternativeNames, valid_to: validTo, fingerprint256 } = socket.getPeerCertificate()
   if (subject === undefined || typeof subject.CN !== 'string') return undefined
   const organizations: unknown = subject.O
+  const uid: unknown = Reflect.get(subject, uidAttribute)
+  // With several uids, or an empty one, it is not clear who this is.
+  if (uid !== undefined && (typeof uid !== 'string' || uid === '')) return unverified
   return {
     commonName: subject.CN, alternativeNames, x509: socket.getPeerX509Certificate(), expiresMs: Date.parse(validTo),
+    uid, fingerprint: fingerprint256.replaceAll(':', '').toLowerCase(),
     organizations: Array.isArray(organizations) ? organizations.map(String) : typeof organizations === 'string' ? [organizations] : [],
   }
 }

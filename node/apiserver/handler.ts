@@ -9,6 +9,7 @@ import { hasResource } from '../objects/releases/changes.ts'
 import type { ResourceDefinition } from '../resources/types.ts'
 import { attributesOf, decide, refusal } from './access/authorizing.ts'
 import type { Aggregation } from './aggregation.ts'
+import { annotateDecision } from './audit/annotations.ts'
 import type { Answer, Call } from './call.ts'
 import { withConversions } from './verbs/conversions.ts'
 import { createObject } from './verbs/creating.ts'
@@ -59,6 +60,8 @@ export interface CallForms {
   readonly accept?: string
 }
 
+const allowedToMasters = { allowed: true, reason: '' }
+
 export class Handler {
   readonly #deps: HandlerDeps
   readonly #nodeView: NodeView
@@ -77,10 +80,11 @@ export class Handler {
 
   /** Throws the refusal unless the user may. */
   authorize(call: Pick<Call, 'user' | 'query'>, info: RequestInfo): void {
-    if (call.user.groups.includes(mastersGroup)) return
+    if (call.user.groups.includes(mastersGroup)) return annotateDecision(allowedToMasters)
     const fieldSelector = call.query.get('fieldSelector') ?? ''
     const asked = attributesOf(info, fieldSelector)
     const decision = decide(call.user, asked, this.#deps.rest.rbac, this.#nodeView, fieldSelector)
+    annotateDecision(decision)
     if (!decision.allowed) throw refusal(call.user, asked, decision.reason)
   }
 

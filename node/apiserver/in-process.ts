@@ -12,6 +12,7 @@ import { numberIn, stringIn } from '../objects/access.ts'
 import { isObject, metadataOf } from '../objects/encoding.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { afterLongTurn } from '../platform/turn.ts'
+import type { Auditing } from './audit/auditing.ts'
 import type { Answer, Call, Fence, WatchFrame } from './call.ts'
 import type { InformerPace } from './flow/informer-pace.ts'
 import type { Handler } from './handler.ts'
@@ -30,10 +31,11 @@ export interface InProcessDeps {
   readonly clock: Pick<Clock, 'bootMs'>
   readonly record: ClientRecorder
   readonly pace?: InformerPace
+  readonly auditing?: Pick<Auditing, 'auditor'>
 }
 
 /** A transport for `user`; `fence` is asked at each write. */
-export function inProcessTransport({ handler, storage, clock, record, pace }: InProcessDeps, user: User, fence?: () => Fence | undefined): Transport {
+export function inProcessTransport({ handler, storage, clock, record, pace, auditing }: InProcessDeps, user: User, fence?: () => Fence | undefined): Transport {
   const callOf = (request: ApiRequest, signal: AbortSignal): Call => {
     const value = bodyValue(request.body)
     return {
@@ -47,9 +49,13 @@ export function inProcessTransport({ handler, storage, clock, record, pace }: In
     const info = requestInfo(call.method, call.path, call.query)
     const startMs = clock.bootMs()
     const answered = (code: number): void => record(call.method, code, clock.bootMs() - startMs)
-    try {
+    const work = (): Promise<Answer> => {
       handler.authorize(call, info)
-      const answer = await handler.handle(call, info)
+      return handler.handle(call, info)
+    }
+    try {
+      const auditor = auditing?.auditor()
+      const answer = await (auditor === undefined ? work() : (await auditor).inProcess(call, info, work))
       answered('code' in answer ? answer.code : 200)
       return answer
     } catch (error) {

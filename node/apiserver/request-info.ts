@@ -91,7 +91,8 @@ function resourceVerb(verb: string, name: string, subresource: string, query: UR
   return verb
 }
 
-function decodeSegment(segment: string): string {
+/** A part of a path without its escapes. */
+export function decodeSegment(segment: string): string {
   if (!segment.includes('%')) return segment
   try {
     return decodeURIComponent(segment)

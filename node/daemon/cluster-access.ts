@@ -69,6 +69,12 @@ export class ClusterAccess {
     return { host, port, ca: authority, serverName: node, certificate: own.certificate, privateKey: own.privateKey }
   }
 
+  /** The same for the API of a full peer, which listens on `port` as this one does. */
+  apiEndpoint(node: string, port: number): KubeletEndpoint | undefined {
+    const kubelet = this.endpoint(node)
+    return kubelet === undefined ? undefined : { ...kubelet, port }
+  }
+
   /** By what this peer's API server is known to those that answer groups of the API for it. Throws SHOAL_NO_SIGNER. */
   async frontProxy(): Promise<KeyedCertificate> {
     const known = await this.#frontProxy

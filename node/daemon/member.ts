@@ -10,6 +10,7 @@ import { Informers } from '../client/informers.ts'
 import { SharedObjects } from '../client/shared-objects.ts'
 import { horizontalPodAutoscalers, nodes, services } from '../client/resource-types.ts'
 import { authenticatedGroup, mastersGroup, nodesGroup } from '../identity/users.ts'
+import { DataDirectory } from '../peer/data-directory.ts'
 import type { Peer } from '../peer/peer.ts'
 import { judgeOfPeople } from '../peer/keys/issued.ts'
 import { giveVoteUp, type RemovalDeps, removeSelf } from '../peer/joining/removal.ts'
@@ -77,6 +78,12 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       images: uploads.answer,
       release: agreedRelease(store),
       isWorking: (work) => isWorking(status(), work),
+      audit: {
+        directory: new DataDirectory(options.dataDirectory).audit,
+        self: name,
+        peers: () => peer.peers().filter(({ role }) => role === 'peer').map((one) => one.name),
+        endpoint: (other) => access.apiEndpoint(other, options.apiPort),
+      },
       views: { '/shoal/peers': () => Promise.resolve(views.read()), '/shoal/autoscalers': () => Promise.resolve(history?.read() ?? {}) },
     },
     {

@@ -1,11 +1,10 @@
-// Finds out who makes a request: a client certificate of the cluster's authority, a service account's token, or nobody.
+// Finds out who makes a request: a client certificate of the cluster's authority, a token, or nobody.
 // A wrong token is refused; it never falls back to being anonymous. What the user may do is not asked here.
 // Source: Kubernetes documentation, "Authenticating" (X509 client certificates, service account tokens, anonymous).
 import type { X509Certificate } from 'node:crypto'
 import type { CertificateNames } from './certificates.ts'
 import { tokenIssuer } from './tokens.ts'
-import type { Tokens } from './tokens.ts'
-import { anonymousUser, authenticated, nodesGroup } from './users.ts'
+import { anonymousUser, authenticated, credentialFact, nodesGroup } from './users.ts'
 import type { User } from './users.ts'
 
 /** The subject of a client certificate, as far as the TLS layer has verified it. */
@@ -14,6 +13,10 @@ export interface ClientCertificate {
   /** As in CertificateNames. */
   readonly alternativeNames?: string | undefined
   readonly organizations: readonly string[]
+  /** The user's uid, if the subject has one. */
+  readonly uid?: string | undefined
+  /** SHA-256 of the whole of it, in hex. */
+  readonly fingerprint?: string | undefined
   /** When it ends, in ms since 1970. */
   readonly expiresMs: number
   /** The whole of it; left out where nobody has verified it. */
@@ -45,12 +48,21 @@ export function outdated(certificate: ClientCertificate | undefined, isMember: I
   return isMember({ commonName, alternativeNames }) ? undefined : `the certificate of ${commonName} is of no machine that belongs to the cluster now`
 }
 
+/** Finds whom a token stands for. */
+export interface TokenReader {
+  verify(token: string, audiences: readonly string[]): Promise<{ readonly user: User; readonly audiences: readonly string[] } | undefined>
+}
+
+/** Whom a verified certificate names. */
+export function certificateUser({ commonName, organizations, uid, fingerprint }: ClientCertificate): User {
+  const extra = fingerprint === undefined ? {} : { extra: { [credentialFact]: [`X509SHA256=${fingerprint}`] } }
+  return authenticated({ name: commonName, groups: organizations, ...(uid === undefined ? {} : { uid }), ...extra })
+}
+
 /** The user, or undefined when the credentials are wrong. A certificate comes before a token, as in the reference. */
-export async function authenticate(credentials: Credentials, tokens: Tokens): Promise<User | undefined> {
+export async function authenticate(credentials: Credentials, tokens: TokenReader): Promise<User | undefined> {
   const { certificate, authorization } = credentials
-  if (certificate !== undefined && certificate.commonName !== '') {
-    return authenticated({ name: certificate.commonName, groups: certificate.organizations })
-  }
+  if (certificate !== undefined && certificate.commonName !== '') return certificateUser(certificate)
   const nobody = certificate?.isUnverified === true ? undefined : anonymousUser
   const [scheme = '', token = ''] = (authorization ?? '').trim().split(/\s+/)
   if (scheme.toLowerCase() !== 'bearer' || token === '') return nobody

@@ -8,7 +8,7 @@ import { apiAddressOf } from '../objects/services/fixed-addresses.ts'
 import { loadX509, serialNumber, signatureAlgorithm, webKeys, type KeyedCertificate } from './ca.ts'
 import { certificateRefused, nodeNameInvalid } from './errors.ts'
 import { adminLifeDays, backdateMs, certificateLifeDays, nodeNameMaxChars, renewEarliestShare, renewLatestShare } from './limits.ts'
-import { frontProxy, mastersGroup, nodesGroup } from './users.ts'
+import { frontProxy, mastersGroup, nodesGroup, uidAttribute } from './users.ts'
 
 /** A subject alternative name. */
 export type AlternativeName = { readonly type: 'dns' | 'ip' | 'url'; readonly value: string }
@@ -18,6 +18,7 @@ export interface CertificateRequest {
   readonly commonName: string
   /** Kubernetes reads them as groups of the user. */
   readonly organizations: readonly string[]
+  readonly uid?: string | undefined
   readonly names: readonly AlternativeName[]
   readonly days: number
   readonly usage: 'server' | 'client' | 'both'
@@ -148,7 +149,7 @@ export async function issueCertificate(authority: KeyedCertificate, request: Cer
   const clientUse = request.usage === 'server' ? [] : [x509.ExtendedKeyUsage.clientAuth]
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: serialNumber(),
-    subject: [{ CN: [request.commonName] }, ...request.organizations.map((name) => ({ O: [name] }))],
+    subject: [{ CN: [request.commonName] }, ...request.organizations.map((name) => ({ O: [name] })), ...(request.uid === undefined ? [] : [{ [uidAttribute]: [request.uid] }])],
     issuer: issuer.subject,
     notBefore: new Date(nowMs - backdateMs),
     // Never beyond the authority's own end, or clients would refuse the chain.

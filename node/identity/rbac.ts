@@ -61,6 +61,11 @@ export function authorize(user: User, attributes: AccessAttributes, source: Rbac
   return denied
 }
 
+/** Whether the user may do everything with every resource, as the role `cluster-admin` allows. */
+export function isAdministrator(user: User, source: RbacSource): boolean {
+  return authorize(user, { kind: 'resource', verb: '*', group: '*', resource: '*', subresource: '', namespace: '', name: '' }, source).allowed
+}
+
 /** All rules that a user has in a namespace, cluster-wide ones first. */
 export function* grantedRules(user: User, namespace: string, source: RbacSource): Iterable<GrantedRules> {
   for (const binding of source.clusterRoleBindings(user)) {

@@ -12,7 +12,7 @@ import type { Clock } from '../base/clock.ts'
 import type { TokenVerifier } from './ca.ts'
 import { backdateMs, endlessSeconds, tokenMostSeconds } from './limits.ts'
 import { isSession, sessionClaims, sessionMostSeconds, sessionUser } from './sessions.ts'
-import { serviceAccountUser } from './users.ts'
+import { credentialFact, serviceAccountUser } from './users.ts'
 import type { User } from './users.ts'
 
 /** The issuer and, unless a client asks for another, the audience of every token. */
@@ -201,7 +201,7 @@ function userOf(claims: Claims): User {
   const { subject } = claims
   if ('groups' in subject) return subject
   const { bound } = subject
-  const extra: { [key: string]: readonly string[] } = { 'authentication.kubernetes.io/credential-id': [`JTI=${claims.id}`] }
+  const extra: { [key: string]: readonly string[] } = { [credentialFact]: [`JTI=${claims.id}`] }
   if (bound?.kind === 'Pod') {
     extra['authentication.kubernetes.io/pod-name'] = [bound.name]
     extra['authentication.kubernetes.io/pod-uid'] = [bound.uid]

@@ -3,7 +3,7 @@
 import { loadX509, type KeyedCertificate } from './ca.ts'
 import { issueCertificate } from './certificates.ts'
 import { certificateRefused } from './errors.ts'
-import { frontProxy, mastersGroup, nodesGroup } from './users.ts'
+import { frontProxy, mastersGroup, nodesGroup, uidAttribute, type User } from './users.ts'
 
 /** The signer of the cluster's users. */
 export const clientSigner = 'kubernetes.io/kube-apiserver-client'
@@ -12,7 +12,7 @@ export const clientSigner = 'kubernetes.io/kube-apiserver-client'
 const [leastSeconds, mostSeconds] = [600, 365 * 86_400]
 
 /** Whom a signing request (PKCS #10, PEM) names. Throws SHOAL_CERTIFICATE_REFUSED for one that cannot be read, is of another's key or names nobody who may be a user. */
-export async function requestedUser(csr: string): Promise<{ readonly name: string; readonly groups: readonly string[] }> {
+export async function requestedUser(csr: string): Promise<User> {
   const { Pkcs10CertificateRequest } = await loadX509()
   let request
   try {
@@ -27,13 +27,15 @@ export async function requestedUser(csr: string): Promise<{ readonly name: strin
   // Whoever approves lets users in, and no machine: kubelets do what members of their group ask.
   if (groups.includes(nodesGroup)) throw certificateRefused.make({ why: `the group ${nodesGroup} is for machines that join` })
   if (name === frontProxy) throw certificateRefused.make({ why: `the name ${frontProxy} is the API servers' own` })
-  return { name, groups }
+  const [uid, ...moreUids] = request.subjectName.getField(uidAttribute)
+  if (moreUids.length > 0 || uid === '') throw certificateRefused.make({ why: 'the signing request must name one uid, or none' })
+  return { name, groups, ...(uid === undefined ? {} : { uid }) }
 }
 
 /** A certificate for the user that a request names, PEM. Throws SHOAL_CERTIFICATE_REFUSED, also for the group that may do everything. */
 export async function issueUser(authority: KeyedCertificate, csr: string, seconds: number | undefined, nowMs: number): Promise<string> {
-  const { name, groups } = await requestedUser(csr)
+  const { name, groups, uid } = await requestedUser(csr)
   if (groups.includes(mastersGroup)) throw certificateRefused.make({ why: `the group ${mastersGroup} cannot be asked for` })
   const days = Math.min(mostSeconds, Math.max(leastSeconds, seconds ?? mostSeconds)) / 86_400
-  return issueCertificate(authority, { commonName: name, organizations: groups, names: [], days, usage: 'client', csr }, nowMs)
+  return issueCertificate(authority, { commonName: name, organizations: groups, uid, names: [], days, usage: 'client', csr }, nowMs)
 }

@@ -68,6 +68,11 @@ export class DataDirectory {
     return this.stateOf(this.#incarnation())
   }
 
+  /** The audit log of this peer's API server. */
+  get audit(): string {
+    return join(this.path, 'audit')
+  }
+
   /** Each incarnation has a log and a state of its own, so that one write of the cluster file goes over to another. */
   logOf(incarnation: number): string {
     return join(this.path, folderOf('log', incarnation))
@@ -153,7 +158,7 @@ export class DataDirectory {
   }
 
   #removeHeld(): void {
-    for (const path of [this.incoming, this.#condemned, this.journal]) rmSync(path, { recursive: true, force: true })
+    for (const path of [this.incoming, this.#condemned, this.journal, this.audit]) rmSync(path, { recursive: true, force: true })
     this.firstTransactionDone()
     this.#keepIncarnations([])
   }

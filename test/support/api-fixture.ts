@@ -12,7 +12,7 @@ import type { TLSSocket } from 'node:tls'
 import { createApiServer } from '../../node/apiserver/api-server.ts'
 import type { ApiServer } from '../../node/apiserver/api-server.ts'
 import { bootstrapCluster } from '../../node/apiserver/bootstrap.ts'
-import type { KubeletConnections } from '../../node/apiserver/kubelets/kubelet-connection.ts'
+import type { KubeletConnections, KubeletEndpoint } from '../../node/apiserver/kubelets/kubelet-connection.ts'
 import type { Ids } from '../../node/apiserver/rest.ts'
 import { silentLogger } from '../../node/base/logger.ts'
 import type { Logger } from '../../node/base/logger.ts'
@@ -62,10 +62,12 @@ export class ApiFixture {
   release: Release = newestRelease
   /** Works that nobody does. */
   readonly idleWorks = new Set<string>()
+  /** The other full peers, each with the way to its API. */
+  readonly otherPeers = new Map<string, KubeletEndpoint | undefined>()
   /** Nodes of guests. */
   readonly guests = new Set<string>()
 
-  private constructor(authority: KeyedCertificate, admin: KeyedCertificate, serving: KeyedCertificate, kubelets: KubeletConnections, logger: Logger, views: { readonly [path: string]: () => JsonObject }, ranges: ObjectRanges | undefined) {
+  private constructor(authority: KeyedCertificate, admin: KeyedCertificate, serving: KeyedCertificate, kubelets: KubeletConnections, logger: Logger, views: { readonly [path: string]: () => JsonObject }, ranges: ObjectRanges | undefined, name: string) {
     this.authority = authority
     this.admin = admin
     const key = createTokenKey()
@@ -76,6 +78,7 @@ export class ApiFixture {
       logger, metrics: createMetrics(), kubelets, tokenKeys: () => [key], signToken: (_keyId, input) => Promise.resolve(signToken(key.privateKey, input)), proxyCertificate: () => this.user(frontProxy, []), isMember: (certificate) => this.isMember(certificate), isGuest: (node) => this.guests.has(node),
       release: () => this.release,
       isWorking: (work) => !this.idleWorks.has(work),
+      audit: { directory: join(this.directory, 'audit'), self: name, peers: () => [name, ...this.otherPeers.keys()], endpoint: (peer) => this.otherPeers.get(peer) },
       views: Object.fromEntries(Object.entries(views).map(([path, view]) => [path, () => Promise.resolve(view())])),
     }, {
       addresses: ['127.0.0.1'], port: 0, serverAddress: '127.0.0.1:6443', defaultTolerationSeconds: 300, ranges,
@@ -84,7 +87,7 @@ export class ApiFixture {
     this.kubectl = new Kubectl(join(this.directory, 'config'), this.directory)
   }
 
-  static async start(kubelets: KubeletConnections = { endpoint: () => undefined }, logger: Logger = silentLogger, views: { readonly [path: string]: () => JsonObject } = {}, ranges?: ObjectRanges): Promise<ApiFixture> {
+  static async start(kubelets: KubeletConnections = { endpoint: () => undefined }, logger: Logger = silentLogger, views: { readonly [path: string]: () => JsonObject } = {}, ranges?: ObjectRanges, name = 'test'): Promise<ApiFixture> {
     const nowMs = Date.now()
     const authority = await createAuthority('test', nowMs)
     const admin = await issueAdministrator(authority, administrator.name, nowMs)
@@ -92,7 +95,7 @@ export class ApiFixture {
     const certificate = await issueCertificate(authority, {
       commonName: 'shoal', organizations: [], csr: await createCsr(privateKey), names: servingNames('test', ['127.0.0.1']), days: 1, usage: 'server',
     }, nowMs)
-    const fixture = new ApiFixture(authority, admin, { certificate, privateKey }, kubelets, logger, views, ranges)
+    const fixture = new ApiFixture(authority, admin, { certificate, privateKey }, kubelets, logger, views, ranges, name)
     await fixture.server.start()
     writeFileSync(join(fixture.directory, 'config'), fixture.kubeconfig(admin))
     await bootstrapCluster(fixture.transport(), 6443, undefined, ranges)

@@ -23,3 +23,12 @@ export const isAudited = (): boolean => current.getStore() !== undefined
 export function annotateAudit(key: string, value: string, level: AnnotationLevel = 'Metadata'): void {
   current.getStore()?.annotate(key, value, level)
 }
+
+/** The annotation that says whether the request was allowed. */
+export const decisionAnnotation = 'authorization.k8s.io/decision'
+
+/** Says what authorization has decided. */
+export function annotateDecision({ allowed, reason }: { readonly allowed: boolean; readonly reason: string }): void {
+  annotateAudit(decisionAnnotation, allowed ? 'allow' : 'forbid')
+  annotateAudit('authorization.k8s.io/reason', reason)
+}

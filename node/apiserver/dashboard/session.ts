@@ -8,7 +8,7 @@ import type { RequestInfo } from '../request-info.ts'
 import { forbiddenPath } from '../status.ts'
 
 /** Host and port as the browser knows them. */
-const hostOf = ({ host, ':authority': authority }: IncomingHttpHeaders): string => host ?? (typeof authority === 'string' ? authority : '')
+export const hostOf = ({ host, ':authority': authority }: IncomingHttpHeaders): string => host ?? (typeof authority === 'string' ? authority : '')
 
 /**
  * With this prefix browsers accept it over TLS only, for this host only, and for all its paths. The port keeps apart the sessions of
@@ -16,8 +16,14 @@ const hostOf = ({ host, ':authority': authority }: IncomingHttpHeaders): string 
  */
 const cookieName = (headers: IncomingHttpHeaders): string => `__Host-shoal-${/:(\d+)$/.exec(hostOf(headers))?.[1] ?? '443'}`
 
-function cookieOf(headers: IncomingHttpHeaders): string | undefined {
-  const start = `${cookieName(headers)}=`
+/** The cookie that holds a sign-in while the browser is at an OpenID provider. */
+export const signInCookieName = (headers: IncomingHttpHeaders): string => `${cookieName(headers)}-sign-in`
+
+const cookieOf = (headers: IncomingHttpHeaders): string | undefined => cookieValue(headers, cookieName(headers))
+
+/** Undefined if the request has no such cookie, or an empty one. */
+export function cookieValue(headers: IncomingHttpHeaders, name: string): string | undefined {
+  const start = `${name}=`
   const found = (headers.cookie ?? '').split(';').map((one) => one.trim()).find((one) => one.startsWith(start))?.slice(start.length)
   return found === '' ? undefined : found
 }

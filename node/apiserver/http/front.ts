@@ -1,13 +1,15 @@
-// The filters around the handler, in their order: errors become Status answers, the user is found, impersonation, the time limit,
-// authorisation, the body arrives, limits of requests in flight; then the answer is rendered. No filter knows a kind.
+// The filters around the handler, in their order: errors become Status answers, the user is found, the audit log, impersonation, the time
+// limit, authorisation, the body arrives, limits of requests in flight; then the answer is rendered. No filter knows a kind.
+import type { Duplex } from 'node:stream'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Gauge, Metrics } from '../../base/metrics.ts'
 import { ApiError } from '../../client/errors.ts'
-import { authenticate } from '../../identity/authentication.ts'
 import type { Tokens } from '../../identity/tokens.ts'
 import type { ReadableNamespaces } from '../../identity/readable-namespaces.ts'
 import type { User } from '../../identity/users.ts'
+import type { Auditing } from '../audit/auditing.ts'
+import type { Arrival, AuditTrail } from '../audit/trail.ts'
 import type { Answer, Body, Call, Staleness } from '../call.ts'
 import { DashboardDesk, isDashboard } from '../dashboard/desk.ts'
 import { refuseProxied, sessionAuthorization } from '../dashboard/session.ts'
@@ -28,7 +30,9 @@ import { reviewOf } from '../verbs/reviews.ts'
 import { failure, internalError, NotInOldCopy, notAcceptable, tooLarge, unauthorized } from '../status.ts'
 import type { Storage } from '../storage.ts'
 import { subresourceOf } from '../subresources/registry.ts'
-import { BodyTooLarge } from '../exchange.ts'
+import type { Authenticator } from '../team/authenticator.ts'
+import type { OpenStreams } from '../team/open-streams.ts'
+import { addressOf, BodyTooLarge } from '../exchange.ts'
 import type { Exchange, Headers } from '../exchange.ts'
 import type { Connections } from './connections.ts'
 import { impersonate } from './impersonation.ts'
@@ -45,14 +49,32 @@ export interface FrontDeps {
   readonly pace: WatchPace
   readonly connections: Connections
   readonly tokens: Tokens
-  /** Why a certificate that is valid counts no more; undefined if it does. */
-  readonly outdated: (certificate: Exchange['certificate']) => Promise<string | undefined>
+  readonly authenticator: Authenticator
+  readonly openStreams: OpenStreams
+  readonly auditing: Auditing
+  /** Answers at the paths for personal kubeconfigs, providers and the audit log; undefined at all others. */
+  readonly teamPaths: (call: Call) => Promise<Answer> | undefined
   readonly storage: Storage
   readonly readableNamespaces: (user: User) => ReadableNamespaces
   readonly renderer: Renderer
   readonly clock: Clock
   readonly logger: Logger
   readonly metrics: Metrics
+}
+
+/** Who has sent a request, and how. */
+export type Sender = Pick<Exchange, 'method' | 'target' | 'headers' | 'certificate' | 'connection'>
+
+/** What a request asks for. */
+export interface Asked {
+  readonly path: string
+  readonly query: URLSearchParams
+  readonly info: RequestInfo
+}
+
+/** The same with its way into the audit log, if the cluster has one. */
+interface Served extends Asked {
+  readonly trail: AuditTrail | undefined
 }
 
 const longRunningSubresources = new Set(['log', 'exec', 'attach', 'portforward', 'proxy'])
@@ -75,45 +97,82 @@ export class Front {
   }
 
   /** Serves one exchange to its end; never throws. */
-  async serve(exchange: Exchange): Promise<void> {
+  async serve(plain: Exchange): Promise<void> {
     const startMs = this.#deps.clock.bootMs()
-    const [path = '/', search = ''] = splitTarget(exchange.target)
+    const [path = '/', search = ''] = splitTarget(plain.target)
     const query = new URLSearchParams(search)
-    const info = requestInfo(exchange.method, path, query)
-    const code = await this.#guarded(exchange, path, query, info).catch((error: unknown) => {
+    const info = requestInfo(plain.method, path, query)
+    const auditing = isDashboard(path) ? undefined : this.#deps.auditing.auditor()
+    const auditor = auditing === undefined ? undefined : await auditing
+    const trail = auditor?.begin(this.#arrival(plain, { path, query, info }, isLongRunning(info)))
+    const exchange = auditor === undefined || trail === undefined ? plain : auditor.observed(plain, trail)
+    const code = await this.#guarded(exchange, { path, query, info, trail }).catch((error: unknown) => {
       // The refusal itself could not be sent: the connection is gone.
       this.#deps.logger.debug('answer not sent', { path, error })
       return 499
     })
+    trail?.ended(code)
     const labels = labelsOf(info, info.kind === 'resource' && this.#deps.handler.serves(info))
     this.#requests.answered(labels, code, isLongRunning(info) ? undefined : this.#deps.clock.bootMs() - startMs)
   }
 
-  /** The user of an exchange, after impersonation. Throws 401 and 403. */
-  async user(exchange: Pick<Exchange, 'certificate' | 'headers' | 'target' | 'connection'>): Promise<User> {
-    const path = splitTarget(exchange.target)[0]
-    const outdated = await this.#deps.outdated(exchange.certificate)
-    if (outdated !== undefined) throw unauthorized(outdated)
-    const found = await authenticate({ certificate: exchange.certificate, authorization: sessionAuthorization(exchange.headers) }, this.#deps.tokens)
-    if (found === undefined) throw unauthorized()
-    this.#deps.connections.known(exchange.connection, found)
-    if (exchange.certificate !== undefined && exchange.certificate.isUnverified !== true) this.#requests.known(exchange.certificate.expiresMs - this.#deps.clock.wallMs())
-    return impersonate(found, exchange.headers, path, this.#deps.handler)
+  /**
+   * The same filters for a connection that stops being HTTP: `serve` allows the request and switches the protocol. Throws what it throws,
+   * and 401 and 403.
+   */
+  async upgraded(sender: Sender, asked: Asked, socket: Duplex, serve: (user: User) => Promise<void>): Promise<void> {
+    const whenClosed = (run: () => void): void => (socket.destroyed ? run() : void socket.once('close', run))
+    const trail = (await this.#deps.auditing.auditor())?.begin(this.#arrival(sender, asked, true))
+    try {
+      const { real, user } = await this.#users(sender, { ...asked, trail })
+      const release = this.#deps.openStreams.guard(real, () => socket.destroy())
+      if (release !== undefined) whenClosed(release)
+      await (trail === undefined ? serve(user) : trail.during(() => serve(user)))
+    } catch (error) {
+      if (error instanceof ApiError) trail?.refused(error.status)
+      trail?.ended(500)
+      throw error
+    }
+    trail?.started(101)
+    if (trail !== undefined) whenClosed(() => trail.ended(101))
   }
 
-  async #guarded(exchange: Exchange, path: string, query: URLSearchParams, info: RequestInfo): Promise<number> {
+  #arrival({ method, target, headers, connection = '' }: Sender, { query, info }: Asked, isLong: boolean): Arrival {
+    const hasObjects = !isLong && info.kind === 'resource' && this.#deps.handler.serves(info)
+    return { method, target, query, info, headers, address: addressOf(connection), isLong, hasObjects }
+  }
+
+  /** Who has sent a request, and as whom he acts. Throws 401 and 403. */
+  async #users({ certificate, headers, connection }: Sender, { path, query, info, trail }: Served): Promise<{ readonly real: User; readonly user: User }> {
+    const { authenticator, connections, clock, handler } = this.#deps
+    const real = await authenticator.user({ certificate, authorization: sessionAuthorization(headers) }, path)
+    trail?.authenticated(real)
+    connections.known(connection, real)
+    if (certificate !== undefined && certificate.isUnverified !== true) this.#requests.known(certificate.expiresMs - clock.wallMs())
+    const other = impersonate(real, { headers, path, query, info }, handler)
+    if (other !== undefined) trail?.impersonated(other.user, other.constraint)
+    return { real, user: other?.user ?? real }
+  }
+
+  async #guarded(exchange: Exchange, served: Served): Promise<number> {
+    const { path, info, trail } = served
+    let release: (() => void) | undefined
     try {
       if (isDashboard(path)) return await this.#dashboard.serve(exchange, path)
-      const user = await this.user(exchange)
+      const { real, user } = await this.#users(exchange, served)
       refuseProxied(exchange.headers, info)
-      await this.#deps.handler.authorizeClient({ user, query }, info)
-      return await this.#serveInTime(exchange, path, query, info, user)
+      if (isLongRunning(info)) release = this.#deps.openStreams.guard(real, (why) => this.#refuse(exchange, unauthorized(why), path))
+      return await (trail === undefined ? this.#serveInTime(exchange, served, user) : trail.during(() => this.#serveInTime(exchange, served, user)))
     } catch (error) {
-      return this.#refuse(exchange, error, path)
+      return this.#refuse(exchange, error, path, trail)
+    } finally {
+      release?.()
     }
   }
 
-  async #serveInTime(exchange: Exchange, path: string, query: URLSearchParams, info: RequestInfo, user: User): Promise<number> {
+  async #serveInTime(exchange: Exchange, served: Served, user: User): Promise<number> {
+    const { path, query, info, trail } = served
+    if (!this.#deps.auditing.isPeerReading(user, path)) await this.#deps.handler.authorizeClient({ user, query }, info)
     const { clock, flows, room } = this.#deps
     const held: Release[] = []
     const limit = new TimeLimit(clock, isLongRunning(info) ? undefined : requestTimeoutMs)
@@ -128,7 +187,8 @@ export class Front {
         if (leave !== undefined) held.push(leave)
       }
       held.push(this.enter(user, info))
-      return await this.#answer(exchange, call, info, limit)
+      if (trail !== undefined && !['GET', 'HEAD'].includes(exchange.method)) await trail.sent(body)
+      return await this.#answer(exchange, call, served, limit)
     } finally {
       limit.end()
       for (const release of held) release()
@@ -149,8 +209,8 @@ export class Front {
     }
   }
 
-  async #answer(exchange: Exchange, call: Call, info: RequestInfo, limit: TimeLimit): Promise<number> {
-    const { handler } = this.#deps
+  async #answer(exchange: Exchange, call: Call, { info, trail }: Served, limit: TimeLimit): Promise<number> {
+    const { handler, teamPaths } = this.#deps
     const { query } = call
     const form = negotiate(exchange.headers.accept, formsOf(info))
     // kubectl's binary OpenAPI and other server paths read Accept themselves.
@@ -158,7 +218,8 @@ export class Front {
     if (form.as === 'Table' && truthy(query.get('watch')) && query.has('sendInitialEvents') && truthy(query.get('allowWatchBookmarks'))) {
       throw notAcceptable('only the following media types are accepted: application/json, application/yaml, application/vnd.kubernetes.protobuf')
     }
-    const answer = await limit.holds(handler.handle(call, info, { aggregated, accept: exchange.headers.accept ?? '' }))
+    const answer = await limit.holds(teamPaths(call) ?? handler.handle(call, info, { aggregated, accept: exchange.headers.accept ?? '' }))
+    trail?.answered(answer)
     return this.#send(exchange, answer, form, call)
   }
 
@@ -228,7 +289,7 @@ export class Front {
     pour(sink, parts, isCompressed).catch((error: unknown) => this.#refuse(exchange, error, exchange.target))
   }
 
-  #refuse(exchange: Exchange, error: unknown, path: string): number {
+  #refuse(exchange: Exchange, error: unknown, path: string, trail?: AuditTrail): number {
     if (exchange.signal().aborted) return 499
     if (error instanceof PlainRefusal) {
       exchange.respond(error.code, { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-options': 'nosniff' }, [new TextEncoder().encode(error.message)])
@@ -236,6 +297,7 @@ export class Front {
     }
     const refusal = this.#explain(error, path)
     const { status } = refusal
+    trail?.refused(status)
     const retryAfter = status.details?.['retryAfterSeconds']
     const headers = {
       'content-type': 'application/json', 'cache-control': 'no-cache, private',

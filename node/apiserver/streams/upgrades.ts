@@ -22,7 +22,7 @@ import { answerHeaders, requestHeaders } from '../passed-headers.ts'
 import { raiseConnection } from '../repeating.ts'
 import type { Raised } from '../repeating.ts'
 import { requestInfo, truthy } from '../request-info.ts'
-import type { ResourceRequest } from '../request-info.ts'
+import type { RequestInfo, ResourceRequest } from '../request-info.ts'
 import { pods } from '../../resources/pod/pod.ts'
 import type { Rest } from '../rest.ts'
 import { badRequest, internalError } from '../status.ts'
@@ -39,7 +39,7 @@ import { bridgeExec, channelsOf } from './websocket-exec.ts'
 import { sendReading } from './websocket-reading.ts'
 
 export interface UpgradesDeps {
-  readonly front: Pick<Front, 'enter' | 'user'>
+  readonly front: Pick<Front, 'enter' | 'upgraded'>
   readonly handler: Pick<Handler, 'authorize' | 'handle'>
   readonly aggregation: Pick<Aggregation, 'serviceOf' | 'raise'>
   readonly rest: Rest
@@ -70,7 +70,14 @@ export class Upgrades {
     socket.on('close', () => this.#open.delete(socket))
     socket.on('error', () => socket.destroy())
     try {
-      await this.#serve(request, socket, head)
+      const url = new URL(request.url ?? '/', 'https://api')
+      const method = request.method ?? 'GET'
+      const info = requestInfo(method, url.pathname, url.searchParams)
+      const certificate = request.socket instanceof TLSSocket ? clientCertificate(request.socket) : undefined
+      const headers = { ...bearerOf(headerList(request.headers['sec-websocket-protocol'])), ...request.headers }
+      const sender = { method, target: url.pathname + url.search, headers, certificate, connection: connectionOf(request.socket) }
+      const asked = { path: url.pathname, query: url.searchParams, info }
+      await this.#deps.front.upgraded(sender, asked, socket, (user) => this.#serve(request, socket, head, { info, user, url }))
     } catch (error) {
       refuse(socket, error)
     }
@@ -82,13 +89,8 @@ export class Upgrades {
     this.#readings.close()
   }
 
-  async #serve(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    const url = new URL(request.url ?? '/', 'https://api')
-    const method = request.method ?? 'GET'
-    const info = requestInfo(method, url.pathname, url.searchParams)
-    const certificate = request.socket instanceof TLSSocket ? clientCertificate(request.socket) : undefined
+  async #serve(request: IncomingMessage, socket: Duplex, head: Buffer, { info, user, url }: { readonly info: RequestInfo; readonly user: User; readonly url: URL }): Promise<void> {
     const offered = headerList(request.headers['sec-websocket-protocol'])
-    const user = await this.#deps.front.user({ headers: { ...bearerOf(offered), ...request.headers }, certificate, target: url.pathname, connection: connectionOf(request.socket) })
     this.#deps.handler.authorize({ user, query: url.searchParams }, info)
     const release = this.#deps.front.enter(user, info, true)
     if (socket.destroyed) release()

@@ -249,7 +249,7 @@ describe('apiserver / streams', function () {
     let handled = 0
     const storage = fixture.server.storage
     const upgrades = new Upgrades({
-      front: { user: () => Promise.resolve(administrator), enter: () => () => undefined },
+      front: { upgraded: (_sender, _asked, _socket, serve) => serve(administrator), enter: () => () => undefined },
       handler: {
         authorize: () => void client.destroy(),
         handle: () => {

@@ -1,0 +1,75 @@
+// Answers `shoal user` and `shoal oidc status`: personal kubeconfigs are made, listed and taken back, and providers are tried. RBAC has
+// allowed the path before. A kubeconfig can be made in anybody's name, so that takes an administrator of the cluster besides.
+import { timestamp } from '../../base/clock.ts'
+import { isAdministrator } from '../../identity/rbac.ts'
+import { numberIn, stringIn, stringsIn } from '../../objects/access.ts'
+import type { JsonObject } from '../../objects/json.ts'
+import { kubeconfigMostSeconds, teamPaths } from '../../objects/team/settings.ts'
+import { readRaw } from '../bodies/body.ts'
+import type { Answer, Call } from '../call.ts'
+import type { Rest } from '../rest.ts'
+import { badRequest, forbiddenPath, methodNotAllowed, notFound } from '../status.ts'
+import type { Authenticator } from './authenticator.ts'
+import type { KubeconfigRecord } from './kubeconfigs.ts'
+import { kubeconfigGroupsMost, kubeconfigsMost, personNameMostChars } from './limits.ts'
+import { requireNewRelease } from './release.ts'
+
+export interface TeamDeskDeps {
+  readonly rest: Rest
+  readonly authenticator: Authenticator
+}
+
+const answerOf = (value: JsonObject, code = 200): Answer => ({ kind: 'value', code, value })
+
+function shown({ id, user, groups, by, madeMs, expiresMs }: KubeconfigRecord): JsonObject {
+  return { id, user, groups, by, made: timestamp(madeMs), expires: timestamp(expiresMs) }
+}
+
+function checkName(name: string, what: string): void {
+  const refuse = (why: string): Error => badRequest(`${JSON.stringify(name.slice(0, personNameMostChars))} cannot name a ${what}: ${why}`)
+  if (name === '' || name.length > personNameMostChars) throw refuse(`it must have 1 to ${personNameMostChars} characters`)
+  if (/\p{C}/u.test(name) || name !== name.trim()) throw refuse('it has characters that cannot be seen')
+  if (/^(system|shoal):/.test(name)) throw refuse("names that begin with system: or shoal: are the cluster's own")
+}
+
+async function addKubeconfig({ rest, authenticator }: TeamDeskDeps, call: Call): Promise<Answer> {
+  const { value: asked } = await readRaw(call.body, 'object')
+  const [user, groups, seconds] = [stringIn(asked, 'user'), stringsIn(asked, 'groups'), numberIn(asked, 'seconds') ?? 0]
+  checkName(user, 'person')
+  for (const group of groups) checkName(group, 'group')
+  if (groups.length > kubeconfigGroupsMost) throw badRequest(`a kubeconfig has at most ${kubeconfigGroupsMost} groups`)
+  if (seconds < 1 || seconds > kubeconfigMostSeconds) throw badRequest('a kubeconfig lasts between a second and a year')
+  await rest.storage.freshForWrite()
+  requireNewRelease(rest, 'personal kubeconfigs')
+  const madeMs = rest.clock.wallMs()
+  const added = await authenticator.kubeconfigs.add({ user, groups, by: call.user.name, madeMs, expiresMs: madeMs + seconds * 1000 })
+  if (added === undefined) throw forbiddenPath(`the cluster has ${kubeconfigsMost} personal kubeconfigs, and takes no more`)
+  return answerOf({ ...shown(added.record), token: added.token }, 201)
+}
+
+/** Answers a request for /shoal/users, or for a path below it. */
+export async function answerUsers(deps: TeamDeskDeps, call: Call): Promise<Answer> {
+  const { rest, authenticator: { kubeconfigs } } = deps
+  const id = call.path.slice(teamPaths.users.length + 1)
+  if (call.method === 'GET' && id === '') {
+    await rest.storage.fresh()
+    return answerOf({ items: kubeconfigs.all().filter(({ expiresMs }) => expiresMs > rest.clock.wallMs()).map(shown) })
+  }
+  if (call.method !== (id === '' ? 'POST' : 'DELETE')) throw methodNotAllowed()
+  if (!isAdministrator(call.user, rest.rbac)) throw forbiddenPath('only an administrator of the cluster makes personal kubeconfigs and takes them back')
+  if (id === '') return addKubeconfig(deps, call)
+  if (!await kubeconfigs.remove(id)) throw notFound({ group: '', resource: 'kubeconfigs' }, id)
+  return answerOf({ id })
+}
+
+/** Answers /shoal/oidc: each provider, and what this peer finds when it asks for its keys now. */
+export async function answerProviders({ rest, authenticator }: TeamDeskDeps, call: Call): Promise<Answer> {
+  if (call.method !== 'GET') throw methodNotAllowed()
+  await rest.storage.fresh()
+  const signIn = await authenticator.signIn()
+  const providers = await Promise.all((signIn?.providers.all ?? []).map(async ({ authenticator: { issuer }, keys }) => {
+    const known = await keys.recent()
+    return { issuer: issuer.url, audiences: issuer.audiences, certificateAuthority: issuer.ca || undefined, keys: known?.count ?? 0, problem: keys.problem }
+  }))
+  return answerOf({ providers, scopes: signIn?.scopes, anonymousPaths: signIn?.anonymousPaths })
+}
