@@ -1,10 +1,12 @@
 // Reads a kubeconfig: the server and the credentials of its current context, as kubectl would use them. Only what Shoal's own
-// commands need: certificates and tokens, in the file or beside it; programs that make credentials are not run.
+// commands need: certificates and tokens, in the file, beside it, or from a program that it names.
 // Source: Kubernetes documentation, "Organizing Cluster Access Using kubeconfig Files"; client-go, clientcmd/api/v1.
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { messageOf } from '../base/errors.ts'
+import type { Json } from '../objects/json.ts'
 import { badKubeconfig } from './errors.ts'
+import { type ExecConfig, execCredentials } from './exec-credentials.ts'
 
 /** How to reach a cluster and as whom. PEM texts. */
 export interface KubeconfigAccess {
@@ -15,6 +17,8 @@ export interface KubeconfigAccess {
   readonly certificate: string | undefined
   readonly key: string | undefined
   readonly token: string | undefined
+  /** Where a program gives the token: one that holds now. */
+  readonly renewedToken?: () => Promise<string | undefined>
 }
 
 const field = (value: unknown, name: string): unknown => (typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined)
@@ -78,7 +82,20 @@ async function sourceOf(yaml: string, file: string): Promise<Source> {
   }
 }
 
-function accessIn(sources: readonly Source[], wantedContext: string | undefined): KubeconfigAccess {
+const asJson = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? null))
+
+/** The user's program, and what it may be told of the cluster. */
+function execIn(user: Entry | undefined, cluster: Entry | undefined, { server, serverName, ca }: KubeconfigAccess): ExecConfig | undefined {
+  const exec = asJson(field(user?.fields, 'exec'))
+  if (user === undefined || exec === null) return undefined
+  const extensions = field(cluster?.fields, 'extensions')
+  const own: unknown = Array.isArray(extensions) ? extensions.find((one) => text(one, 'name') === 'client.authentication.k8s.io/exec') : undefined
+  const told = { server, 'tls-server-name': serverName, 'certificate-authority-data': Buffer.from(ca).toString('base64'), config: asJson(field(own, 'extension')) }
+  return { file: user.file, exec, cluster: told }
+}
+
+/** What the files themselves give, and the program to ask if that is no credential. */
+function accessIn(sources: readonly Source[], wantedContext: string | undefined): { readonly access: KubeconfigAccess; readonly exec: ExecConfig | undefined } {
   const refuse = (reason: string): Error => badKubeconfig.make({ file: sources.map(({ file }) => file).join(':'), reason })
   const currentContext = sources.map(({ config }) => text(config, 'current-context')).find((name) => name !== undefined)
   const context = named(sources, 'context', wantedContext ?? currentContext)
@@ -90,9 +107,10 @@ function accessIn(sources: readonly Source[], wantedContext: string | undefined)
   const serverName = text(cluster?.fields, 'tls-server-name')
   const certificate = pemIn(user, 'client-certificate')
   const token = text(user?.fields, 'token') ?? fileIn(user, 'tokenFile')?.trim()
-  const needsProgram = (field(user?.fields, 'exec') ?? field(user?.fields, 'auth-provider') ?? null) !== null
-  if (needsProgram && certificate === undefined && token === undefined) throw refuse('its user gets credentials from a program, and Shoal runs none')
-  return {
+  const hasCredential = certificate !== undefined || token !== undefined
+  const hasProvider = (field(user?.fields, 'auth-provider') ?? null) !== null
+  if (hasProvider && !hasCredential) throw refuse('its user has an auth-provider, which Shoal does not know: use exec')
+  const access = {
     server: server.replace(/\/+$/, ''),
     ...(serverName === undefined ? {} : { serverName }),
     ca: pemIn(cluster, 'certificate-authority') ?? '',
@@ -100,12 +118,17 @@ function accessIn(sources: readonly Source[], wantedContext: string | undefined)
     key: pemIn(user, 'client-key'),
     token,
   }
+  return { access, exec: hasCredential ? undefined : execIn(user, cluster, access) }
 }
 
 /** Reads several files as one, as KUBECONFIG lists them: the first to name something counts. Throws SHOAL_BAD_KUBECONFIG. */
 export async function readKubeconfigs(files: readonly string[], context?: string): Promise<KubeconfigAccess> {
   const sources = await Promise.all(files.map((file) => sourceOf(readText(file, file), file)))
-  return accessIn(sources, context)
+  const { access, exec } = accessIn(sources, context)
+  if (exec === undefined) return access
+  const credentials = execCredentials(exec)
+  const { certificate, key, token } = await credentials()
+  return { ...access, certificate, key, token, renewedToken: async () => (await credentials()).token }
 }
 
 /** Reads the file. Throws SHOAL_BAD_KUBECONFIG. */
@@ -113,7 +136,7 @@ export async function readKubeconfig(file: string): Promise<KubeconfigAccess> {
   return readKubeconfigs([file])
 }
 
-/** The same of a text; `file` is where it came from. */
+/** The same of a text; `file` is where it came from. It may have come from another machine, so no program that it names is run. */
 export async function parseKubeconfig(yaml: string, file: string): Promise<KubeconfigAccess> {
-  return accessIn([await sourceOf(yaml, file)], undefined)
+  return accessIn([await sourceOf(yaml, file)], undefined).access
 }

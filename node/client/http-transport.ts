@@ -17,6 +17,8 @@ export interface HttpTransportOptions {
   readonly certificate?: string
   readonly key?: string
   readonly token?: string
+  /** Asked before each request, for a token that expires. */
+  readonly renewedToken?: () => Promise<string | undefined>
   /** The name that the server's certificate must carry, when it is not that of the address. */
   readonly serverName?: string
   readonly userAgent?: string
@@ -79,11 +81,12 @@ class OverHttp implements HttpTransport {
   async #request(request: ApiRequest, signal: AbortSignal | undefined): Promise<Dispatcher.ResponseData> {
     const { servers } = this.#options
     const agent = await this.#agentFor(request)
+    const token = await this.#options.renewedToken?.() ?? this.#options.token
     let failure: unknown
     for (let turn = 0; turn < servers.length; turn++) {
       const number = (this.#preferred + turn) % servers.length
       try {
-        const answer = await agent.request(this.#asHttp(request, servers[number] ?? '', signal))
+        const answer = await agent.request(this.#asHttp(request, servers[number] ?? '', token, signal))
         this.#preferred = number
         return answer
       } catch (error) {
@@ -102,9 +105,9 @@ class OverHttp implements HttpTransport {
     return agent
   }
 
-  #asHttp(request: ApiRequest, server: string, signal: AbortSignal | undefined): Dispatcher.RequestOptions {
+  #asHttp(request: ApiRequest, server: string, token: string | undefined, signal: AbortSignal | undefined): Dispatcher.RequestOptions {
     const headers: { [name: string]: string } = { accept: 'application/json', 'user-agent': this.#options.userAgent ?? 'shoal' }
-    if (this.#options.token !== undefined) headers['authorization'] = `Bearer ${this.#options.token}`
+    if (token !== undefined) headers['authorization'] = `Bearer ${token}`
     if (request.body !== undefined) headers['content-type'] = request.contentType ?? 'application/json'
     return {
       origin: server, path: request.path, method: request.method, headers,

@@ -16,8 +16,8 @@ import type { Lease } from '../objects/generated/coordination-v1.ts'
 import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import type { PodDisruptionBudget } from '../objects/generated/policy-v1.ts'
 import type { Ingress, IngressClass, NetworkPolicy } from '../objects/generated/networking-v1.ts'
-import type { ClusterRole } from '../objects/generated/rbac-v1.ts'
 import type { DeviceClass, ResourceClaim, ResourceClaimTemplate, ResourceSlice } from '../objects/generated/resource-v1.ts'
+import type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from '../objects/generated/rbac-v1.ts'
 import type { CSIDriver, CSINode, CSIStorageCapacity, StorageClass, VolumeAttachment } from '../objects/generated/storage-v1.ts'
 import type { VolumeSnapshot, VolumeSnapshotClass, VolumeSnapshotContent } from '../objects/volumes/snapshots.ts'
 import type { AddressPool } from '../objects/services/address-pool.ts'
@@ -88,6 +88,9 @@ export const ingressClasses = resourceType<IngressClass>('networking.k8s.io', 'v
 export const networkPolicies = resourceType<NetworkPolicy>('networking.k8s.io', 'v1', 'networkpolicies', 'NetworkPolicy', true)
 export const addressPools = resourceType<AddressPool>('shoal.dev', 'v1alpha1', 'addresspools', 'AddressPool', false)
 export const customResourceDefinitions = resourceType<CustomResourceDefinition>('apiextensions.k8s.io', 'v1', 'customresourcedefinitions', 'CustomResourceDefinition', false)
+export const clusterRoleBindings = resourceType<ClusterRoleBinding>('rbac.authorization.k8s.io', 'v1', 'clusterrolebindings', 'ClusterRoleBinding', false)
+export const roles = resourceType<Role>('rbac.authorization.k8s.io', 'v1', 'roles', 'Role', true)
+export const roleBindings = resourceType<RoleBinding>('rbac.authorization.k8s.io', 'v1', 'rolebindings', 'RoleBinding', true)
 export const clusterRoles = resourceType<ClusterRole>('rbac.authorization.k8s.io', 'v1', 'clusterroles', 'ClusterRole', false)
 export const tokenReviews = resourceType<TokenReview>('authentication.k8s.io', 'v1', 'tokenreviews', 'TokenReview', false)
 export const subjectAccessReviews = resourceType<SubjectAccessReview>('authorization.k8s.io', 'v1', 'subjectaccessreviews', 'SubjectAccessReview', false)

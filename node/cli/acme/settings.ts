@@ -40,7 +40,7 @@ function isServer(value: string): boolean {
 }
 
 /** The certificates in a file, PEM or DER, as clean PEM. */
-function certificatesIn(file: string): string {
+export function certificatesIn(file: string): string {
   if (file === '') return ''
   try {
     const bytes = readFileSync(file)

@@ -1,4 +1,4 @@
-// The way from `shoal deploy` to its cluster. What is wrong at the start is said at once; an outage later on is waited out.
+// The way from `shoal deploy`, and from the verbs for a team, to the cluster. What is wrong at the start is said at once; an outage later on is waited out.
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import type { Clock } from '../../base/clock.ts'
@@ -11,6 +11,7 @@ import { patientTransport } from '../../deploy/rollout/patient-transport.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { badKubeconfig, daemonUnreachable, requestRefused } from '../errors.ts'
 import { accessOf, transportOptionsOf } from '../kube-client.ts'
+import type { KubeconfigAccess } from '../kubeconfig.ts'
 import { lineProgress } from '../progress.ts'
 import type { CliContext, Flags } from '../verb.ts'
 import { clusterOutOfReach, noCluster } from './errors.ts'
@@ -18,6 +19,7 @@ import { clusterOutOfReach, noCluster } from './errors.ts'
 /** A cluster that has answered. */
 export interface Connection {
   readonly server: string
+  readonly access: KubeconfigAccess
   /** Repeats what gets no answer. */
   readonly client: Client
   /** Repeats nothing. */
@@ -35,7 +37,8 @@ async function greet(transport: Transport, server: string): Promise<void> {
   } catch (error) {
     if (unreachableServers.is(error)) throw clusterOutOfReach.make({ server, reason: messageOf(error.cause) }, error)
     const isStranger = error instanceof ApiError && [401, 403].includes(error.code)
-    if (isStranger) throw badKubeconfig.make({ file: `for ${server}`, reason: 'the cluster does not know its user' }, error)
+    const why = error instanceof ApiError && error.code === 401 && error.message !== 'Unauthorized' ? `: ${error.message}` : ''
+    if (isStranger) throw badKubeconfig.make({ file: `for ${server}`, reason: `the cluster does not know its user${why}` }, error)
     throw error
   }
 }
@@ -52,7 +55,7 @@ export async function withConnection<T>(context: CliContext, flags: Flags, use: 
   const holder = `${context.environment['USER'] ?? 'somebody'} on ${hostname()} (${randomUUID().slice(0, 8)})`
   try {
     await greet(transport, access.server)
-    return await use({ server: access.server, client: createClient(patientTransport(transport, clock, say)), transport, clock, say, holder })
+    return await use({ server: access.server, access, client: createClient(patientTransport(transport, clock, say)), transport, clock, say, holder })
   } catch (error) {
     throw error instanceof ApiError ? requestRefused.make({ message: error.message }, error) : error
   } finally {

@@ -1,10 +1,11 @@
 // The verb that opens the dashboard: it has the daemon make a token, and puts it behind the `#` of the address, which browsers
 // send to nobody. The page exchanges it for a session at once and takes it out of the address. Away from the peers it shows a
-// kubeconfig's certificate to the API and gets a code instead, which holds for a minute: the session has that user's rights.
-import { existsSync } from 'node:fs'
-import { spawn } from 'node:child_process'
+// kubeconfig's credential to the API and gets a code instead, which holds for a minute: the session has that user's rights.
+import { ApiError } from '../../client/errors.ts'
 import { httpTransport } from '../../client/http-transport.ts'
+import { openInBrowser } from '../browser.ts'
 import { badKubeconfig } from '../errors.ts'
+import { transportOptionsOf } from '../kube-client.ts'
 import { readKubeconfig } from '../kubeconfig.ts'
 import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
 import { askDaemon, targetFlags } from '../target.ts'
@@ -44,17 +45,24 @@ async function byDaemon(context: CliContext, flags: Flags): Promise<Door> {
   return { url: `${addressOf(context, flags, address)}/dashboard/#token=${token}`, expires }
 }
 
-/** By a certificate for a code, or by the token that the file has. */
+/** By a person's credential for a code, so that it stays out of the browser; or by the token of a service account itself. */
 async function byKubeconfig(file: string, flags: Flags): Promise<Door> {
   const ttlSeconds = integerFlag(flags, 'ttl', dashboardLife.defaultSeconds, dashboardLife.leastSeconds, dashboardLife.mostSeconds)
-  const { server, certificate, key, token, ...trust } = await readKubeconfig(file)
+  const access = await readKubeconfig(file)
+  const { server, certificate, key, token, renewedToken } = access
   const address = typeof flags['server'] === 'string' ? flags['server'].replace(/\/+$/, '') : server
-  if (token !== undefined) return { url: `${address}/dashboard/#token=${token}`, expires: 'the end of its token' }
-  if (certificate === undefined || key === undefined) throw badKubeconfig.make({ file, reason: 'its user has neither a client certificate nor a token' })
-  const transport = httpTransport({ servers: [address], ...trust, certificate, key })
+  const byToken = { url: `${address}/dashboard/#token=${token}`, expires: 'the end of its token' }
+  if (token !== undefined && !token.startsWith('shoal.') && renewedToken === undefined) return byToken
+  if (token === undefined && (certificate === undefined || key === undefined)) throw badKubeconfig.make({ file, reason: 'its user has neither a client certificate nor a token' })
+  const transport = httpTransport(transportOptionsOf({ ...access, server: address }))
   try {
     const { code, expires } = (await transport.send({ method: 'POST', path: '/dashboard/code', body: { ttlSeconds } })) as { readonly code: string; readonly expires: string }
     return { url: `${address}/dashboard/#code=${code}`, expires }
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error
+    // A program may give the token of a service account too. If the token is bad, the page says so.
+    if (error.code === 401 && token !== undefined && renewedToken !== undefined) return byToken
+    throw badKubeconfig.make({ file, reason: error.message }, error)
   } finally {
     await transport.close()
   }
@@ -69,9 +77,7 @@ export const dashboardVerb: Verb = {
     const { url, expires } = typeof flags['kubeconfig'] === 'string' ? await byKubeconfig(flags['kubeconfig'], flags) : await byDaemon(context, flags)
     context.out(url)
     context.err(`the session is valid until ${expires}; the browser does not know the cluster's authority and asks once whether to go on`)
-    if (flags['open'] !== false && context.environment['DISPLAY'] !== undefined && existsSync('/usr/bin/xdg-open')) {
-      spawn('/usr/bin/xdg-open', [url], { stdio: 'ignore', detached: true }).on('error', (error) => context.err(`no browser was opened: ${error.message}`)).unref()
-    }
+    if (flags['open'] !== false) openInBrowser(context, url)
     return 0
   },
 }

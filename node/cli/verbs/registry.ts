@@ -22,6 +22,9 @@ import { recoverVerb } from './recover.ts'
 import { restoreVerb } from './restore.ts'
 import { daemonVerb } from './run-daemon.ts'
 import { simVerb } from './sim.ts'
+import { auditVerbs } from './team/audit.ts'
+import { oidcVerbs } from './team/oidc.ts'
+import { userVerbs } from './team/user.ts'
 import { tokenCreateVerb, tokenDeleteVerb, tokenListVerb } from './token.ts'
 import { undoVerb } from './undo.ts'
 import { upgradeVerb } from './upgrade.ts'
@@ -33,5 +36,6 @@ import { whyVerb } from './why.ts'
 
 export const verbs: readonly Verb[] = [
   upVerb, demoVerb, downVerb, addVerb, deployVerb, undeployVerb, installVerb, bundleVerb, upgradeVerb, initVerb, joinVerb, leaveVerb, peerRemoveVerb, peerTrustVerb, overlayVerb, doctorVerb, whyVerb, logsVerb, recoverVerb, keysRotateVerb, backupVerb, restoreVerb, diffVerb, undoVerb, tokenCreateVerb, tokenListVerb, tokenDeleteVerb, statusVerb, dashboardVerb, kubeconfigVerb,
+  ...userVerbs, ...oidcVerbs, ...auditVerbs,
   ...acmeVerbs, ingressVerb, volumeListVerb, volumeBackupVerb, volumeRestoreVerb, volumeAbandonVerb, imageLoadVerb, simVerb, benchVerb, completionVerb(() => verbs), machineVerb, daemonVerb, yardVerb, relayVerb, whereVerb, stateVerb, runtimeConfigVerb, pauseImageVerb, linkVerb,
 ]

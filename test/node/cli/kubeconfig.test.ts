@@ -59,7 +59,7 @@ contexts: [{name: c, context: {cluster: a, user: a}}]
 clusters: [{name: a, cluster: {server: https://a}}]
 users: [{name: a, user: ${user}}]
 `)
-    await rejects(readKubeconfig(withUser('{exec: {command: login}}')), /gets credentials from a program/)
+    await rejects(readKubeconfig(withUser('{auth-provider: {name: oidc}}')), /auth-provider, which Shoal does not know/)
     await rejects(readKubeconfig(withUser('{client-certificate: gone.pem}')), /cannot be used: .*gone\.pem/)
   })
 

@@ -1,0 +1,136 @@
+// `shoal oidc`, for the administrator: names the cluster's OpenID providers, shows how they stand, and prints the kubeconfig for the team.
+import { dump, load } from 'js-yaml'
+import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
+import type { Json, JsonObject } from '../../objects/json.ts'
+import { authenticationSetting, teamPaths } from '../../objects/team/settings.ts'
+import { certificatesIn } from '../acme/settings.ts'
+import type { Connection } from '../deploying/connection.ts'
+import { badArgument } from '../errors.ts'
+import { mergeKubeconfig, ownKubeconfig } from '../merging.ts'
+import { table } from '../table.ts'
+import type { CliContext, Flags } from '../verb.ts'
+import { noProvider } from './errors.ts'
+import { addressFor, kubeconfigText } from './kubeconfig-text.ts'
+import { loginPorts } from './login-ports.ts'
+import { asJson, askNewPath, readSetting, removeSetting, textOfFile, writeSetting } from './settings.ts'
+
+const { name: settingName, file: fileKey, scopes: scopesKey } = authenticationSetting
+const providerFlags = ['issuer', 'client-id', 'ca', 'username-claim', 'groups-claim']
+/** Keeps the provider's people and groups apart from all others, such as `system:masters`. */
+const prefix = 'oidc:'
+
+const flagText = (flags: Flags, name: string): string | undefined => (typeof flags[name] === 'string' ? flags[name] : undefined)
+const askProviders = ({ transport }: Connection): Promise<Json> => askNewPath(transport, teamPaths.oidc, 'OpenID Connect')
+
+interface Simple {
+  readonly url: string
+  readonly clientId: string
+  readonly ca: string
+  readonly usernameClaim: string
+  readonly groupsClaim: string
+}
+
+function simpleConfiguration({ url, clientId, ca, usernameClaim, groupsClaim }: Simple): string {
+  const issuer = { url, audiences: [clientId], ...(ca === '' ? {} : { certificateAuthority: `${ca}\n` }) }
+  const claimMappings = { username: { claim: usernameClaim, prefix }, groups: { claim: groupsClaim, prefix } }
+  return dump({ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration', jwt: [{ issuer, claimMappings }] }, { lineWidth: -1 })
+}
+
+/** Whether flags could have made this configuration: then nothing is lost if other flags replace it. */
+function isSimple(text: string): boolean {
+  const [first] = objectsIn(asJson(load(text)), 'jwt')
+  return text === simpleConfiguration({
+    url: stringIn(first, 'issuer', 'url'),
+    clientId: stringsIn(first, 'issuer', 'audiences')[0] ?? '',
+    ca: stringIn(first, 'issuer', 'certificateAuthority').trim(),
+    usernameClaim: stringIn(first, 'claimMappings', 'username', 'claim'),
+    groupsClaim: stringIn(first, 'claimMappings', 'groups', 'claim'),
+  })
+}
+
+function wantedConfiguration(file: string | undefined, flags: Flags, present: string | undefined): string {
+  const refuse = (expected: string): Error => badArgument.make({ argument: 'oidc setup', expected })
+  const hasFlags = providerFlags.some((flag) => flags[flag] !== undefined)
+  if (file !== undefined && hasFlags) throw refuse('either a file, or flags that describe the provider')
+  if (file !== undefined) return textOfFile(file)
+  if (!hasFlags && present !== undefined && flags['scopes'] !== undefined) return present
+  const [url, clientId] = [flagText(flags, 'issuer'), flagText(flags, 'client-id')]
+  if (url === undefined || clientId === undefined) throw refuse('--issuer and --client-id, or a file with an AuthenticationConfiguration')
+  if (present !== undefined && !isSimple(present)) throw refuse('a file, since the cluster has rules that flags would drop. `shoal oidc config` prints the present one')
+  const ca = certificatesIn(flagText(flags, 'ca') ?? '')
+  return simpleConfiguration({ url, clientId, ca, usernameClaim: flagText(flags, 'username-claim') ?? 'email', groupsClaim: flagText(flags, 'groups-claim') ?? 'groups' })
+}
+
+function statusText(status: Json, server: string): string {
+  const providers = objectsIn(status, 'providers')
+  const rows = providers.map((one) => [stringIn(one, 'issuer'), stringsIn(one, 'audiences')[0] ?? '', String(numberIn(one, 'keys') ?? 0)])
+  const problems = providers.map((one) => stringIn(one, 'problem')).filter((problem) => problem !== '')
+  const redirects = ['The client at a provider needs these redirect addresses:', `  http://localhost:${loginPorts[0]}   for kubectl`, `  ${server}/dashboard/callback   for the dashboard`]
+  const openPaths = stringsIn(status, 'anonymousPaths').join(', ') || 'no path'
+  const anonymous = objectIn(status)['anonymousPaths'] === undefined ? [] : [`Without credentials the API answers at ${openPaths}.`]
+  const paragraphs = providers.length === 0 ? [['The cluster has no OpenID provider.']] : [table([['ISSUER', 'CLIENT', 'KEYS'], ...rows]), problems, redirects]
+  return [...paragraphs, anonymous].filter((lines) => lines.length > 0).map((lines) => lines.join('\n')).join('\n\n')
+}
+
+/** Puts the configuration into force, and has a peer try the providers. */
+export async function setUpProviders(context: CliContext, connection: Connection, file: string | undefined, flags: Flags): Promise<void> {
+  const { client, server } = connection
+  await askProviders(connection)
+  const present = await readSetting(client, settingName)
+  const data = { [fileKey]: wantedConfiguration(file, flags, present?.[fileKey]), [scopesKey]: flagText(flags, 'scopes') ?? present?.[scopesKey] }
+  await writeSetting(client, settingName, data, file ?? 'the configuration')
+  const status = await askProviders(connection)
+  context.out(`The configuration is in effect on all peers.\n\n${statusText(status, server)}`)
+  if (objectsIn(status, 'providers').length === 0) return
+  const binding = `kubectl create clusterrolebinding team --clusterrole view --group ${file === undefined ? prefix : ''}GROUP`
+  context.out(`\nNext, give rights and hand out a kubeconfig:\n  ${binding}\n  shoal oidc kubeconfig > team.kubeconfig`)
+}
+
+/** Prints how the providers stand; answers whether all can be used. */
+export async function showProviders(context: CliContext, connection: Connection, flags: Flags): Promise<boolean> {
+  const status = await askProviders(connection)
+  context.out(flags['json'] === true ? JSON.stringify(status, null, 2) : statusText(status, connection.server))
+  return objectsIn(status, 'providers').every((one) => one['problem'] === undefined)
+}
+
+/** Prints the configuration as it was written. */
+export async function showConfiguration(context: CliContext, { client }: Connection): Promise<void> {
+  const text = (await readSetting(client, settingName))?.[fileKey]
+  if (text === undefined) throw noProvider.make({})
+  context.out(text.trimEnd())
+}
+
+/** Takes the configuration away. */
+export async function removeProviders(context: CliContext, { client }: Connection): Promise<void> {
+  if (!await removeSetting(client, settingName)) throw noProvider.make({})
+  context.out('The cluster believes no OpenID provider any more. `shoal undo` brings the configuration back.')
+}
+
+function execOf(provider: JsonObject, scopes: readonly string[], isKubelogin: boolean): JsonObject {
+  const [url, clientId = ''] = [stringIn(provider, 'issuer'), ...stringsIn(provider, 'audiences')]
+  const ca = Buffer.from(stringIn(provider, 'certificateAuthority')).toString('base64')
+  const given = (flag: string, ...values: readonly string[]): readonly string[] => values.filter((value) => value !== '').map((value) => `--${flag}=${value}`)
+  const common = { apiVersion: 'client.authentication.k8s.io/v1', interactiveMode: 'IfAvailable' }
+  if (!isKubelogin) {
+    const args = ['oidc', 'token', ...given('issuer', url), ...given('client-id', clientId), ...given('scopes', scopes.join(',')), ...given('ca-data', ca)]
+    return { ...common, command: 'shoal', args, installHint: 'Put the command shoal on your PATH, or ask for a kubeconfig that uses kubelogin.' }
+  }
+  const extraScopes = given('oidc-extra-scope', ...(scopes.length === 0 ? ['email', 'profile'] : scopes))
+  const args = ['oidc-login', 'get-token', ...given('oidc-issuer-url', url), ...given('oidc-client-id', clientId), ...extraScopes, ...given('certificate-authority-data', ca)]
+  return { ...common, command: 'kubectl', args }
+}
+
+/** Prints, or merges, the kubeconfig with which everybody signs in as himself. */
+export async function teamKubeconfig(context: CliContext, connection: Connection, flags: Flags): Promise<void> {
+  const { access } = connection
+  const status = await askProviders(connection)
+  const providers = objectsIn(status, 'providers')
+  if (providers.length === 0) throw noProvider.make({})
+  const provider = flags['issuer'] === undefined ? providers[0] : providers.find(({ issuer }) => issuer === flags['issuer'])
+  if (provider === undefined) throw badArgument.make({ argument: '--issuer', expected: providers.map((one) => stringIn(one, 'issuer')).join(' or ') })
+  const credentials = { exec: execOf(provider, stringsIn(status, 'scopes'), flags['kubelogin'] === true) }
+  const text = kubeconfigText(access, addressFor(context, access, flags), { name: 'oidc', credentials, namespace: flagText(flags, 'namespace') })
+  if (flags['merge'] !== true) return context.out(text)
+  const file = ownKubeconfig(context.environment)
+  context.out(`${await mergeKubeconfig(file, text)} is the current context of ${file}`)
+}
