@@ -21,6 +21,7 @@ import { isPodTerminal } from '../objects/pods/lifecycle.ts'
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
 import { ifMissing } from '../platform/failures.ts'
 import { CpuWeights } from './cpu-weights.ts'
+import { ClaimedDevices } from './devices/claimed-devices.ts'
 import { Devices } from './devices/devices.ts'
 import { PodResources } from './devices/pod-resources.ts'
 import { DeviceRegistration } from './devices/registration.ts'
@@ -114,6 +115,7 @@ class NodeKubelet implements Kubelet {
   #starter: Starter | undefined
   #plugins: PluginWatcher | undefined
   readonly #devices: Devices
+  readonly #claims: ClaimedDevices
   readonly #deviceRegistration: DeviceRegistration
   readonly #podResources: PodResources
   #machine: Machine | undefined
@@ -142,7 +144,10 @@ class NodeKubelet implements Kubelet {
     })
     this.#tokens = new TokenKeeper(deps)
     const node = (): Node | undefined => this.#node.cache.get(options.nodeName)
-    this.#csi = new CsiStorage({ ...deps, client: this.#client, recorder: this.#recorder, tokens: this.#tokens, node, wake: (uid) => this.#workers.get(uid)?.retryNow() }, options)
+    this.#csi = new CsiStorage({
+      ...deps, client: this.#client, recorder: this.#recorder, tokens: this.#tokens, node,
+      wake: (uid) => this.#workers.get(uid)?.retryNow(),
+    }, options)
     this.#rooms = new VolumeRooms(deps.clock)
     const podsDirectory = join(options.dataDirectory, 'pods')
     this.#userRanges = new UserRanges(podsDirectory)
@@ -155,8 +160,12 @@ class NodeKubelet implements Kubelet {
       ...options, podsDirectory,
       peerData: options.peerData === undefined ? undefined : { ...options.peerData, coverDirectory: join(options.dataDirectory, 'empty') },
     })
+    const onStatus = (uid: string): void => this.#workers.get(uid)?.wake()
+    this.#claims = new ClaimedDevices({
+      ...deps, client: this.#client, recorder: this.#recorder, nodeName: options.nodeName, onStatus, onUnblocked: (uid) => this.#workers.get(uid)?.retryNow(),
+    }, join(options.dataDirectory, 'device-claims.json'))
     this.#devices = new Devices({
-      ...deps, onAmounts: () => this.#agent.hurry(),
+      ...deps, claims: this.#claims, onStatus, onAmounts: () => this.#agent.hurry(),
       isActive: (uid) => this.#pods.cache.list().some((pod) => pod.metadata.uid === uid && !isPodTerminal(pod)),
     }, join(options.dataDirectory, 'device-plugins'))
     const folder = (name: string) => (): Promise<string> => ownFolder(options.knownDirectory, options.dataDirectory, name)
@@ -231,7 +240,7 @@ class NodeKubelet implements Kubelet {
       void this.#tidy('volumes in use', () => this.#csi.look())
     })
     this.#node.start()
-    this.#plugins = new PluginWatcher({ ...this.#deps, handlers: { CSIPlugin: this.#csi.drivers, DevicePlugin: this.#deviceRegistration } }, await sharedFolder(this.#options.knownDirectory, this.#options.dataDirectory, 'plugins_registry'))
+    this.#plugins = new PluginWatcher({ ...this.#deps, handlers: { CSIPlugin: this.#csi.drivers, DevicePlugin: this.#deviceRegistration, DRAPlugin: this.#claims } }, await sharedFolder(this.#options.knownDirectory, this.#options.dataDirectory, 'plugins_registry'))
     await this.#plugins.start()
     await this.#tidy('the socket of device plugins', () => this.#deviceRegistration.start())
     await this.#tidy('the socket of pod resources', () => this.#podResources.start())

@@ -108,6 +108,12 @@ export class Admitter {
     return waitMs > 0 ? { waitMs } : this.#settle(identityOf(pod).uid, { refusal })
   }
 
+  /** A Pod that was taken turns out not to fit after all. */
+  overrule(pod: Pod, refusal: Refusal): void {
+    this.#tell(pod, refusal.reason, refusal.message)
+    this.#settle(identityOf(pod).uid, { refusal })
+  }
+
   /** Each reason once. */
   #tell(pod: Pod, reason: string, message: string): void {
     const { uid } = identityOf(pod)
@@ -134,7 +140,7 @@ export class Admitter {
       return verdict === undefined ? other.status?.startTime !== undefined : verdict.refusal === undefined
     }
     const others = this.#deps.pods().filter((other) => identityOf(other).uid !== uid && !isPodTerminal(other) && isTaken(other))
-    return refusalOf(pod, { node, others: others.map(this.#deps.allocatedPod), unsafeSysctls: this.#unsafeSysctls, isServed: (resource) => this.#deps.devices.isServed(resource) })
+    return refusalOf(pod, { node, others: others.map(this.#deps.allocatedPod), unsafeSysctls: this.#unsafeSysctls, isServed: (resource) => this.#deps.devices.isServed(resource, pod) })
   }
 
   /** How long the Pod's refusal must wait for the sake of its owner; counts it when it need not. */

@@ -100,7 +100,7 @@ function pullEvent(name: string, { reason, message }: Extract<ImageResult, { rea
 
 const hasNoDevices = (error: unknown): error is Error => devicesFailed.is(error) || pluginCallFailed.is(error)
 
-const noDeviceNames = 'the device plugin names devices by the Container Device Interface, which this container runtime does not know: containerd does from version 1.7 on, with enable_cdi = true'
+const noDeviceNames = 'the driver or plugin of its devices names them by the Container Device Interface, which this container runtime does not know: containerd does from version 1.7 on, with enable_cdi = true'
 
 type StartAction = Extract<PodAction, { readonly kind: 'startContainer' }>
 

@@ -41,7 +41,7 @@ import { podStatus } from './status.ts'
 import { terminationMessage } from './termination-message.ts'
 import { PodTimes } from './times.ts'
 import { identityOf, newestContainer, readySandbox, runtimeSummary, specOf } from '../view.ts'
-import type { Eviction, PodView } from '../view.ts'
+import type { Eviction, PodView, Refusal } from '../view.ts'
 
 export interface WorkerDeps extends EndingDeps, Omit<ResizerDeps, keyof EndingDeps | 'onResized'>, Pick<RemainsDeps, 'userRanges'> {
   readonly client: Client
@@ -50,8 +50,8 @@ export interface WorkerDeps extends EndingDeps, Omit<ResizerDeps, keyof EndingDe
   readonly metrics: Metrics
   readonly starter: Starter
   readonly volumes: Volumes
-  readonly devices: Pick<Devices, 'free'>
-  readonly admitter: Pick<Admitter, 'decide'>
+  readonly devices: Pick<Devices, 'free' | 'prepare' | 'release' | 'reported'>
+  readonly admitter: Pick<Admitter, 'decide' | 'overrule'>
   readonly hostAddresses: () => readonly string[]
   /** Bounds how many sandboxes are made at the same time. With addresses, the sandbox gets them if they are free. */
   readonly startSlot: <T>(run: () => Promise<T>, addresses: readonly string[]) => Promise<T>
@@ -188,6 +188,13 @@ export class PodWorker {
     this.wake()
   }
 
+  /** Ends the Pod as one that this node does not take. */
+  refuse(refusal: Refusal): void {
+    this.#deps.admitter.overrule(this.#pod, refusal)
+    this.#noStarts.abort()
+    this.wake()
+  }
+
   /** A listing of the runtime shows a change. Most are the worker's own doing, and it has seen them. */
   listed(summary: string): void {
     if (summary !== this.#planned) this.wake()
@@ -266,7 +273,7 @@ export class PodWorker {
       return
     }
     if (plan.end !== undefined && !this.#isFreed) {
-      this.#deps.devices.free(identityOf(this.#pod).uid)
+      await this.#deps.devices.release(this.#pod)
       await this.#remains.free(view, plan.end)
       this.#isFreed = true
     }
@@ -305,7 +312,8 @@ export class PodWorker {
 
   #report(view: PodView, plan: PodPlan): void {
     this.#reported = { view, plan }
-    const status = podStatus(view, { plan, hostAddresses: this.#deps.hostAddresses(), messages: this.#messages })
+    const own = podStatus(view, { plan, hostAddresses: this.#deps.hostAddresses(), messages: this.#messages })
+    const status = this.#deps.devices.reported(this.#pod, own)
     this.#times.reported(status.phase)
     this.#status.set(status)
   }
@@ -379,6 +387,12 @@ export class PodWorker {
       return false
     }
     if (this.#attempts.isHeldBack(sandboxStep)) return false
+    const unprepared = await this.#deps.devices.prepare(this.#pod, this.#noStarts.signal)
+    if (unprepared !== undefined) {
+      this.#attempts.failed(sandboxStep, { reason: 'ContainerCreating', message: unprepared }, undefined)
+      this.#report(view, plan)
+      return false
+    }
     try {
       // A machine that starts while it is cut off cannot tell the others new addresses: its Pods keep those that are known.
       const known = specOf(this.#pod).hostNetwork === true ? [] : this.#pod.status?.podIPs?.map(({ ip }) => ip) ?? []
@@ -440,7 +454,11 @@ export class PodWorker {
     const view = withoutNetwork({ ...await this.#look(), pod: this.#deps.allocations.allocatedPod(this.#pod) })
     if (!this.#gone) {
       const plan = planPod(view)
-      this.#report(view, { ...plan, end: plan.end ?? endOf(view) })
+      const ended = { ...plan, end: plan.end ?? endOf(view) }
+      this.#report(view, ended)
+      // Its phase is the last one only when drivers have let go of its claims.
+      await this.#deps.devices.release(this.#pod)
+      this.#report(view, ended)
       await this.#status.flush()
     }
     await this.#deps.starter.tearDownVolumes(this.#pod)
