@@ -27,7 +27,8 @@ interface Template {
 }
 
 interface Revision {
-  readonly number: number
+  /** It has 64 bits. */
+  readonly number: bigint
   readonly madeAt: string | undefined
   readonly template: Template
 }
@@ -41,14 +42,19 @@ function plain(template: Template): Template {
   return template.metadata === undefined ? own : { ...own, metadata: { ...template.metadata, labels } }
 }
 
+function numberOf({ revision, metadata }: Kept): bigint {
+  const text = String(revision ?? metadata.annotations?.['deployment.kubernetes.io/revision'])
+  return /^\d+$/.test(text) ? BigInt(text) : 0n
+}
+
 /** The revisions that belong to a workload, the newest first. */
 export function revisionsOf(workload: Item, kept: readonly Kept[]): readonly Revision[] {
   return kept.flatMap((one) => {
     const template = one.spec?.template ?? one.data?.spec?.template
     if (template === undefined || one.metadata.ownerReferences?.some(({ uid }) => uid === workload.metadata.uid) !== true) return []
-    const number = one.revision ?? Number(one.metadata.annotations?.['deployment.kubernetes.io/revision'] ?? 0)
+    const number = numberOf(one)
     return [{ number, madeAt: one.metadata.creationTimestamp, template: plain(template) }]
-  }).sort((a, b) => b.number - a.number)
+  }).sort((a, b) => Number(b.number - a.number))
 }
 
 const textOf = (template: Template): string => dump(template, { lineWidth: -1, sortKeys: true })
@@ -70,14 +76,14 @@ export interface RevisionsProps {
 
 export function Revisions({ kind, workload }: RevisionsProps): JSX.Element {
   const now = useNow()
-  const [open, show] = useState<number | undefined>(undefined)
+  const [open, show] = useState<bigint | undefined>(undefined)
   const found = useCollection<Kept>(`/apis/apps/v1/namespaces/${encodeURIComponent(workload.metadata.namespace ?? '')}/${kind.kind === 'Deployment' ? 'replicasets' : 'controllerrevisions'}`)
   const all = revisionsOf(workload, found.items)
   const present = textOf(plain(workload.spec?.template as Template | undefined ?? {}))
   return absence(found, 'revisions') ?? (all.length === 0 ? empty('There are no revisions yet.') : card('Revisions', h('ul', { class: 'lines' }, all.map((revision) => {
     const changes = hunks(diffLines(present, textOf(revision.template)))
     const isPresent = changes.every((line) => line === undefined)
-    return h('li', { key: revision.number },
+    return h('li', { key: String(revision.number) },
       h('span', null, h('b', null, `Revision ${revision.number}`), h('small', null, `made ${age(revision.madeAt, now)} ago`)),
       isPresent ? h('span', { class: 'quiet' }, 'runs now') : h('span', { class: 'acts' },
         h('button', { class: 'small', 'aria-expanded': open === revision.number, onClick: () => show(open === revision.number ? undefined : revision.number) }, 'What is different'),
