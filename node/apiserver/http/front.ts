@@ -27,7 +27,7 @@ import { SharedFrames } from '../bodies/shared-frames.ts'
 import { requestInfo, truthy } from '../request-info.ts'
 import type { RequestInfo } from '../request-info.ts'
 import { reviewOf } from '../verbs/reviews.ts'
-import { failure, internalError, NotInOldCopy, notAcceptable, tooLarge, unauthorized } from '../status.ts'
+import { failure, internalError, NotInOldCopy, notAcceptable, tooLarge, unauthorized, WarnedRefusal } from '../status.ts'
 import type { Storage } from '../storage.ts'
 import { subresourceOf } from '../subresources/registry.ts'
 import type { Authenticator } from '../team/authenticator.ts'
@@ -302,6 +302,7 @@ export class Front {
     const headers = {
       'content-type': 'application/json', 'cache-control': 'no-cache, private',
       ...(typeof retryAfter === 'number' ? { 'retry-after': String(retryAfter) } : {}), ...(refusal instanceof NotInOldCopy ? ageHeaders(refusal.stale) : {}),
+      ...(refusal instanceof WarnedRefusal ? { warning: warningHeaders(refusal.warnings) } : {}),
     }
     exchange.respond(status.code, headers, [new TextEncoder().encode(`${JSON.stringify(status)}\n`)])
     return status.code
