@@ -83,8 +83,7 @@ export function* grantedRules(user: User, namespace: string, source: RbacSource)
     const kind = isObject(binding['roleRef']) ? text(binding['roleRef']['kind']) : ''
     const rules = rulesOf(kind === 'ClusterRole' ? source.clusterRole(role) : source.role(namespace, role))
     const name = text(metadataOf(binding)['name'])
-    const shownRole = kind === 'ClusterRole' ? role : `${role}/${namespace}`
-    yield { rules, by: `RBAC: allowed by RoleBinding "${name}/${namespace}" of ${kind} "${shownRole}" to ${subject}` }
+    yield { rules, by: `RBAC: allowed by RoleBinding "${name}/${namespace}" of ${kind} "${role}" to ${subject}` }
   }
 }
 

@@ -63,11 +63,12 @@ export class TestProvider {
     server.on('request', (request, response) => void this.#serve(request, response))
   }
 
-  /** `redirects` are the addresses to which its client may be sent back. */
-  static async start(redirects: readonly string[] = ['http://localhost:8000'], host = '127.0.0.1'): Promise<TestProvider> {
+  /** `redirects` are the addresses to which its client may be sent back. Its certificate is also good for the `otherAddresses`. */
+  static async start(redirects: readonly string[] = ['http://localhost:8000'], otherAddresses: readonly string[] = []): Promise<TestProvider> {
+    const host = '127.0.0.1'
     const authority = await createAuthority('provider', Date.now())
     const key = createPrivateKeyPem()
-    const cert = await issueCertificate(authority, servingRequest('provider', [host], await createCsr(key)), Date.now())
+    const cert = await issueCertificate(authority, servingRequest('provider', [host, ...otherAddresses], await createCsr(key)), Date.now())
     const port = await reservePort()
     const server = createServer({ cert, key })
     await once(server.listen(port, host), 'listening')

@@ -67,7 +67,7 @@ export const tokenCases = (): readonly TokenCases[] => [
     tokens: [
       [{}, ann], [{ jti: 'one' }, ann], [{}, ann, { kid: undefined }], [{}, ann, { alg: 'PS384' }], [{}, undefined, { kid: 'other' }],
       [{ exp: inSeconds(-1) }, undefined], [{ exp: undefined }, undefined], [{ exp: String(inSeconds(3_600)) }, ann],
-      [{ nbf: inSeconds(200) }, ann], [{ nbf: inSeconds(3_000) }, undefined],
+      [{ nbf: inSeconds(30) }, ann], [{ nbf: inSeconds(280) }, undefined],
       [{ aud: 'other' }, undefined], [{ aud: ['other', 'shoal'] }, ann], [{ aud: undefined }, undefined], [{ iss: 'https://localhost:1' }, undefined],
       [{ email_verified: false }, undefined], [{ email_verified: 'true' }, undefined], [{ email_verified: null }, undefined], [{ email_verified: undefined }, ann],
       [{ email: undefined }, undefined], [{ email: 7 }, undefined],

@@ -29,6 +29,9 @@ export function isTooLong(answer: Answer): boolean {
   return answer.kind === 'list' && answer.items.reduce((sum, { value }) => sum + value.length, 0) > eventMostBytes
 }
 
+/** In a list only custom resources name their type. */
+const untyped = { apiVersion: undefined, kind: undefined }
+
 /** The object or the list of an answer; undefined for texts and streams. */
 export function answeredValue(storage: Pick<Storage, 'decodeOnce'>, answer: Answer): JsonObject | undefined {
   switch (answer.kind) {
@@ -38,7 +41,7 @@ export function answeredValue(storage: Pick<Storage, 'decodeOnce'>, answer: Answ
       kind: `${answer.definition.kind}List`,
       apiVersion: apiVersionOf(answer.definition),
       metadata: { resourceVersion: String(answer.revision), continue: answer.continueToken },
-      items: answer.items.map((stored) => storage.decodeOnce(answer.definition, stored)),
+      items: answer.items.map((stored) => withFields(storage.decodeOnce(answer.definition, stored), answer.definition.form === undefined ? untyped : {})),
     }
     case 'text': case 'stream': case 'watch': return undefined
   }

@@ -13,4 +13,4 @@ export const failedPauseMs = 10_000
 export const rememberedMost = 2_000
 
 /** A token counts this long before its `nbf`, as in Kubernetes, since the provider's clock may be ahead. */
-export const earlyMs = 5 * 60_000
+export const earlyMs = 60_000
