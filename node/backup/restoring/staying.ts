@@ -23,7 +23,7 @@ export function placeOf(key: string): Place {
 /** Of machines, of the moment, or made from other objects. */
 const never = new Set([
   'core/events', 'events.k8s.io/events', 'coordination.k8s.io/leases', 'storage.k8s.io/csinodes', 'storage.k8s.io/csistoragecapacities', 'storage.k8s.io/volumeattachments',
-  'certificates.k8s.io/certificatesigningrequests',
+  'certificates.k8s.io/certificatesigningrequests', 'resource.k8s.io/resourceslices',
 ])
 
 /** Labels of what controllers make for Services; what people have made themselves has none. */

@@ -76,7 +76,7 @@ export function inOrder(objects: readonly JsonObject[]): readonly JsonObject[] {
 /** What the cluster makes and removes by itself. */
 const ofCluster = new Set([
   '/Event', 'events.k8s.io/Event', '/Endpoints', 'discovery.k8s.io/EndpointSlice', 'coordination.k8s.io/Lease', '/Node', 'storage.k8s.io/VolumeAttachment', 'storage.k8s.io/CSINode',
-  'certificates.k8s.io/CertificateSigningRequest',
+  'certificates.k8s.io/CertificateSigningRequest', 'resource.k8s.io/ResourceSlice',
 ])
 /** What somebody who manages it makes again, and differently. */
 const ofManagers = new Set(['/Pod', 'batch/Job'])

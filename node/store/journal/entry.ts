@@ -23,7 +23,7 @@ export interface JournalEntry {
 /** Kinds whose objects the cluster makes and renews by itself. */
 const routine = [
   'core/events', 'events.k8s.io/events', 'core/endpoints', 'discovery.k8s.io/endpointslices', 'coordination.k8s.io/leases', 'storage.k8s.io/volumeattachments', 'storage.k8s.io/csinodes',
-  'certificates.k8s.io/certificatesigningrequests',
+  'certificates.k8s.io/certificatesigningrequests', 'resource.k8s.io/resourceslices',
 ].map((kind) => `${objectPrefix}${kind}/`)
 
 /** Whether a key is of an object whose changes people may want back. */
