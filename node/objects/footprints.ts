@@ -3,13 +3,14 @@ import { objectIn, objectsIn, withFields } from './access.ts'
 import type { JsonObject } from './json.ts'
 import { sharedFootprintLength, sharedFootprints } from './limits.ts'
 import type { Quantity } from './quantity.ts'
-import { countName, isCounted, type Usage, usageOf } from './quota.ts'
+import { countName, isClaimCounted, isCounted, type Usage, usageOf } from './quota.ts'
 
 /** All that quotas want to know of an object. Objects that are alike in this share one, so a thousand replicas are counted as one, times 1,000. */
 export interface Footprint {
   readonly usage: Usage
-  /** Of a Pod, the fields that scopes ask about. No scope leaves out an object of another kind. */
+  /** Of a Pod, the fields that scopes ask about; and the same of a claim. No scope leaves out an object of another kind. */
   readonly pod: JsonObject | undefined
+  readonly claim?: JsonObject | undefined
 }
 
 /** Whether objects of the kind use more than their place in the count. */
@@ -23,7 +24,8 @@ function footprintOf(group: string, resource: string, object: JsonObject): Footp
   const text = `${countName(group, resource)} ${JSON.stringify(outline)}`
   const known = shared.get(text)
   if (known !== undefined) return known
-  const footprint = { usage: usageOf(group, resource, outline), pod: group === '' && resource === 'pods' ? outline : undefined }
+  const outlineIf = (kind: string): JsonObject | undefined => (group === '' && resource === kind ? outline : undefined)
+  const footprint = { usage: usageOf(group, resource, outline), pod: outlineIf('pods'), claim: outlineIf('persistentvolumeclaims') }
   if (shared.size >= sharedFootprints) shared.clear()
   if (text.length <= sharedFootprintLength) shared.set(text, footprint)
   return footprint
@@ -34,7 +36,12 @@ function outlineOf(resource: string, object: JsonObject): JsonObject {
   const only = (from: JsonObject, ...names: readonly string[]): JsonObject => withFields({}, Object.fromEntries(names.map((name) => [name, from[name]])))
   const [spec, status] = [objectIn(object, 'spec'), objectIn(object, 'status')]
   if (resource === 'services') return { spec: { ...only(spec, 'type', 'allocateLoadBalancerNodePorts'), ports: objectsIn(spec, 'ports').map(() => ({})) } }
-  if (resource === 'persistentvolumeclaims') return { spec: only(spec, 'resources', 'storageClassName'), status: only(status, 'allocatedResources') }
+  if (resource === 'persistentvolumeclaims') {
+    return {
+      spec: only(spec, 'resources', 'storageClassName', 'volumeAttributesClassName'),
+      status: only(status, 'allocatedResources', 'currentVolumeAttributesClassName', 'modifyVolumeStatus'),
+    }
+  }
   const listed = (list: string): JsonObject[] => objectsIn(spec, list).map((container) => only(container, 'name', 'resources', 'restartPolicy'))
   // In the middle of a resize a Pod holds what it has been granted too.
   const granted = (list: string): JsonObject[] => objectsIn(status, list).map((container) => only(container, 'name', 'resources', 'allocatedResources'))
@@ -54,8 +61,9 @@ function outlineOf(resource: string, object: JsonObject): JsonObject {
 /** What objects use of a quota together, from how many of them have each footprint. */
 export function usedOf(quota: JsonObject, counts: Iterable<readonly [Footprint, number]>): Usage {
   const sum = new Map<string, Quantity>()
-  for (const [{ usage, pod }, count] of counts) {
+  for (const [{ usage, pod, claim }, count] of counts) {
     if (pod !== undefined && !isCounted(quota, pod)) continue
+    if (claim !== undefined && !isClaimCounted(quota, claim)) continue
     for (const [name, { nanos, format }] of usage) {
       const known = sum.get(name)
       sum.set(name, { nanos: (known?.nanos ?? 0n) + nanos * BigInt(count), format: known?.format ?? format })

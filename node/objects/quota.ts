@@ -60,9 +60,22 @@ function* claimUsage(claim: JsonObject): Iterable<readonly [string, Quantity]> {
 }
 
 /** Whether a quota counts the Pod: by its scopes, all of which must hold. */
-export function isCounted(quota: JsonObject, pod: JsonObject): boolean {
+export const isCounted = (quota: JsonObject, pod: JsonObject): boolean => scopesOf(quota).every((scope) => isInScope(scope, pod))
+
+/** The same for a claim. While its volume is being changed from one VolumeAttributesClass to another, it counts for both. */
+export function isClaimCounted(quota: JsonObject, claim: JsonObject): boolean {
+  const named = [
+    stringIn(claim, 'spec', 'volumeAttributesClassName'),
+    stringIn(claim, 'status', 'currentVolumeAttributesClassName'),
+    stringIn(claim, 'status', 'modifyVolumeStatus', 'targetVolumeAttributesClassName'),
+  ].filter((name) => name !== '')
+  const classes = named.length === 0 ? [''] : named
+  return scopesOf(quota).every((scope) => scope['scopeName'] !== 'VolumeAttributesClass' || classes.some((name) => isChosen(scope, name)))
+}
+
+function scopesOf(quota: JsonObject): readonly JsonObject[] {
   const plain = stringsIn(quota, 'spec', 'scopes').map((scopeName): JsonObject => ({ scopeName, operator: 'Exists' }))
-  return [...plain, ...objectsIn(quota, 'spec', 'scopeSelector', 'matchExpressions')].every((scope) => isInScope(scope, pod))
+  return [...plain, ...objectsIn(quota, 'spec', 'scopeSelector', 'matchExpressions')]
 }
 
 function isInScope(scope: JsonObject, pod: JsonObject): boolean {
