@@ -32,8 +32,12 @@ type Handler = Probe & LifecycleHandler
 /** The one handler of a probe or a hook; `order` is the order in which the reference looks for them. */
 function validateHandler(errors: FieldErrors, handler: JsonOf<Handler>, path: string, order: readonly (keyof Handler)[], graceSeconds: number): void {
   const [first, ...others] = order.filter((name) => isObject(handler[name]))
+  validateAction(errors, handler, first, path, graceSeconds)
   for (const name of others) errors.forbidden(`${path}.${name}`, 'may not specify more than 1 handler type')
-  switch (first) {
+}
+
+function validateAction(errors: FieldErrors, handler: JsonOf<Handler>, action: keyof Handler | undefined, path: string, graceSeconds: number): void {
+  switch (action) {
     case undefined: return errors.required(path, 'must specify a handler type')
     case 'exec': return stringsIn(handler, 'exec', 'command').length === 0 ? errors.required(`${path}.exec.command`) : undefined
     case 'httpGet': return validateHttp(errors, objectIn(handler, 'httpGet'), `${path}.httpGet`)

@@ -17,7 +17,8 @@ const namesIn = (spec: JsonOf<PodSpec>, list: typeof lastingLists[number]): read
 /** The stored spec with the sizes of the one that was sent. One with other containers is left as it came, to be refused. */
 export function resizedSpec(sent: JsonOf<PodSpec>, stored: JsonOf<PodSpec>): JsonOf<PodSpec> {
   if (!lastingLists.every((list) => isEqual(namesIn(sent, list), namesIn(stored, list)))) return sent
-  let spec = withFields(stored, { resources: sent.resources })
+  const isStated = has(stored, 'resources') || !isEqual(objectIn(sent, 'resources'), {})
+  let spec = withFields(stored, { resources: isStated ? sent.resources : undefined })
   for (const list of lastingLists) {
     const wanted = new Map(objectsIn(sent, list).map((container) => [stringIn(container, 'name'), container]))
     spec = mapItems(spec, list, (container) => {
@@ -36,6 +37,8 @@ function isResizable(pod: JsonOf<Pod>): boolean {
 
 /** Checks a resize. */
 export function validateResize(errors: FieldErrors, pod: JsonOf<Pod>, old: JsonOf<Pod>): void {
+  // The stored Pod is checked against itself for the faults that it may keep. That it cannot be resized is none of those.
+  if (pod === old) return validatePodSpec(errors, pod)
   const [spec, before] = [objectIn(pod, 'spec'), objectIn(old, 'spec')]
   if (isMirrorPod(old)) return errors.forbidden('[]', 'static pods cannot be resized')
   if (stringIn(before, 'os', 'name') === 'windows') return errors.forbidden('[]', 'windows pods cannot be resized')
