@@ -1,5 +1,6 @@
 // Sums of what many objects use of a quota: objects that are alike are counted together. Pure; what one object uses says quota.ts.
 import { objectIn, objectsIn, withFields } from './access.ts'
+import { deviceClaimOutline, isDeviceClaimKind } from './devices/quota.ts'
 import type { JsonObject } from './json.ts'
 import { sharedFootprintLength, sharedFootprints } from './limits.ts'
 import type { Quantity } from './quantity.ts'
@@ -14,7 +15,8 @@ export interface Footprint {
 }
 
 /** Whether objects of the kind use more than their place in the count. */
-export const hasAmounts = (group: string, resource: string): boolean => group === '' && ['pods', 'services', 'persistentvolumeclaims'].includes(resource)
+export const hasAmounts = (group: string, resource: string): boolean =>
+  (group === '' ? ['pods', 'services', 'persistentvolumeclaims'].includes(resource) : isDeviceClaimKind(group, resource))
 
 const shared = new Map<string, Footprint>()
 
@@ -35,6 +37,7 @@ function footprintOf(group: string, resource: string, object: JsonObject): Footp
 function outlineOf(resource: string, object: JsonObject): JsonObject {
   const only = (from: JsonObject, ...names: readonly string[]): JsonObject => withFields({}, Object.fromEntries(names.map((name) => [name, from[name]])))
   const [spec, status] = [objectIn(object, 'spec'), objectIn(object, 'status')]
+  if (resource === 'resourceclaims') return deviceClaimOutline(object)
   if (resource === 'services') return { spec: { ...only(spec, 'type', 'allocateLoadBalancerNodePorts'), ports: objectsIn(spec, 'ports').map(() => ({})) } }
   if (resource === 'persistentvolumeclaims') {
     return {

@@ -1,6 +1,7 @@
 // What objects use of a namespace's quotas. Pure, for those who refuse what is too much and for those who say how much there is.
 // Source: Kubernetes documentation, "Resource Quotas".
 import { has, numberIn, objectIn, objectsIn, stringIn, stringsIn } from './access.ts'
+import { deviceClaimUsage, isDeviceClaimKind } from './devices/quota.ts'
 import type { JsonObject } from './json.ts'
 import { podOutline, specOutline } from './pods/outline.ts'
 import { hasPodResources, qualityOfService } from './pods/quality.ts'
@@ -22,6 +23,7 @@ export const countName = (group: string, resource: string): string => `count/${r
 /** What one object uses. A field that is read here or by a scope must be in the outline of footprints.ts. */
 export function usageOf(group: string, resource: string, object: JsonObject): Usage {
   const usage = new Map<string, Quantity>([[countName(group, resource), one]])
+  if (isDeviceClaimKind(group, resource)) return new Map([...usage, ...deviceClaimUsage(object)])
   if (group !== '') return usage
   if (resource !== 'pods') usage.set(resource, one)
   else if (!['Succeeded', 'Failed'].includes(stringIn(object, 'status', 'phase'))) for (const [name, amount] of podUsage(object)) usage.set(name, amount)
