@@ -11,6 +11,10 @@ import { mountableSecrets } from './mountable-secrets.ts'
 import { namespaceProtection } from './namespace-protection.ts'
 import { nodeRestriction } from './node-restriction.ts'
 import { podSecurity } from './pod-security.ts'
+import { earlierPods } from './pods/earlier-pods.ts'
+import { laterValues } from './pods/later-values.ts'
+import { podResize } from './pods/resize.ts'
+import { podTopologyLabels } from './pods/topology-labels.ts'
 import { oneDefaultPriority, priority } from './priority.ts'
 import { rbacEscalation } from './rbac-escalation.ts'
 import { Rounds } from './rounds.ts'
@@ -23,11 +27,11 @@ import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.
 /** They see an object a second time if a webhook or a policy has changed it. */
 const plugins: readonly AdmissionPlugin[] = [
   namespaceProtection, limitRanger, nodeRestriction, serviceAccount, defaultTolerations, priority, oneDefaultPriority, runtimeClass, defaultIngressClass, defaultStorageClass,
-  claimResize, rbacEscalation, certificateRequests,
+  claimResize, rbacEscalation, certificateRequests, podTopologyLabels, earlierPods,
 ]
 
 /** Those that only judge, and see the object as it would be stored. */
-const judges: readonly AdmissionPlugin[] = [mountableSecrets, podSecurity, ingressWarnings, deviceClaims]
+const judges: readonly AdmissionPlugin[] = [mountableSecrets, podSecurity, podResize, laterValues, ingressWarnings, deviceClaims]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */
 function isConfigured(resource: string, request: AdmissionRequest, world: AdmissionWorld): boolean {

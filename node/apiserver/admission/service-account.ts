@@ -1,9 +1,9 @@
 // Gives a Pod its service account and, unless account or Pod decline, the volume with a token, the cluster's CA and the
 // namespace, mounted in every container. Source: Kubernetes documentation, "Configure Service Accounts for Pods".
-import { objectsIn, stringIn } from '../../objects/access.ts'
+import { has, objectsIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
-import { isMirrorPod } from '../../objects/pods/references.ts'
+import { isMirrorPod, podReferences } from '../../objects/pods/references.ts'
 import { forbidden } from '../status.ts'
 import { findFresh } from './find-fresh.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
@@ -18,6 +18,8 @@ export const serviceAccount: AdmissionPlugin = {
   admit: async (request, world) => {
     const { object } = request
     const spec = object['spec']
+    const fault = isMirrorPod(object) ? mirrorFault(object) : undefined
+    if (fault !== undefined) throw forbidden(request.definition, request.name, `a mirror pod may not ${fault}`)
     if (!isObject(spec) || isMirrorPod(object)) return object
     const name = typeof spec['serviceAccountName'] === 'string' && spec['serviceAccountName'] !== '' ? spec['serviceAccountName'] : 'default'
     const account = await findAccount(request, world, name)
@@ -26,6 +28,14 @@ export const serviceAccount: AdmissionPlugin = {
     if (!wantsToken(spec, account)) return { ...object, spec: withSecrets }
     return { ...object, spec: mountToken(withSecrets, knownVolume(spec) ?? `${volumePrefix}${world.suffix(5)}`) }
   },
+}
+
+/** A Pod that a kubelet runs by itself gets nothing from the cluster. */
+function mirrorFault(pod: JsonObject): string | undefined {
+  if (stringIn(pod, 'spec', 'serviceAccountName') !== '') return 'reference service accounts'
+  if (podReferences(pod).secrets.size > 0) return 'reference secrets'
+  const sources = objectsIn(pod, 'spec', 'volumes').flatMap((volume) => objectsIn(volume, 'projected', 'sources'))
+  return sources.some((source) => has(source, 'serviceAccountToken')) ? 'use ServiceAccountToken volume projections' : undefined
 }
 
 async function findAccount(request: AdmissionRequest, world: AdmissionWorld, name: string): Promise<JsonObject> {

@@ -2,7 +2,7 @@
 // same write that notes the Pod as disrupted, so that two evictions at two peers never share one permission.
 // Source: API reference, policy/v1 Eviction; Kubernetes concepts, API-initiated eviction.
 import { timestamp } from '../../base/clock.ts'
-import { has, listIn, numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
+import { has, isTrue, listIn, numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { isObject, isTerminating, metadataOf } from '../../objects/encoding.ts'
 import { matchesLabels, selectorOf } from '../../objects/selector.ts'
 import { podDisruptionBudgets } from '../../resources/workloads/pod-disruption-budget.ts'
@@ -10,17 +10,19 @@ import type { JsonObject } from '../../objects/json.ts'
 import { readObject } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
 import { changeObject } from '../verbs/changing.ts'
+import { placeInNamespace } from '../verbs/creating.ts'
 import { checkPreconditions, deleteOne, readDeleteOptions } from '../verbs/deleting.ts'
 import { disruptedPodsMost } from '../limits.ts'
 import { allObjects, withMetadata } from '../rest.ts'
 import type { Rest } from '../rest.ts'
-import { badRequest, failure, forbidden, internal } from '../status.ts'
+import { badRequest, failure, forbidden, internal, invalid } from '../status.ts'
 import { readWriteOptions } from '../verbs/write-options.ts'
 import type { WriteOptions } from '../verbs/write-options.ts'
 import { admitObject } from './admitting.ts'
 import type { Subresource, SubresourceDeps, SubresourceTarget } from './types.ts'
 
 const evictionKind = { group: 'policy', version: 'v1', kind: 'Eviction', definition: 'io.k8s.api.policy.v1.Eviction', others: ['policy/v1beta1'] }
+const forcedDeletion = 'ignoreStoreReadErrorWithClusterBreakingPotential'
 const retryAfterSeconds = 10
 
 export const eviction: Subresource = {
@@ -33,6 +35,11 @@ async function evict({ rest }: SubresourceDeps, call: Call, target: SubresourceT
   const { object } = await readObject(call.body, evictionKind, written.fieldValidation)
   const own = stringIn(metadataOf(object), 'name')
   if (own !== name) throw badRequest('name in URL does not match name in Eviction object')
+  placeInNamespace(object, definition, namespace)
+  if (isTrue(object, 'deleteOptions', forcedDeletion)) {
+    const detail = 'Invalid value: true: can not be set for pod eviction, try after removing the option'
+    throw invalid(evictionKind, name, [{ type: 'FieldValueInvalid', field: `deleteOptions.${forcedDeletion}`, detail }])
+  }
   await admitObject(rest, call.user, target, eviction, object, written.dryRun)
   const value = isObject(object['deleteOptions']) ? { ...objectIn(object, 'deleteOptions'), kind: 'DeleteOptions', apiVersion: 'v1' } : {}
   const asked = await readDeleteOptions({ ...call, body: { ...call.body, value } })

@@ -5,6 +5,9 @@ import { decodeObject, metadataOf } from '../../objects/encoding.ts'
 import { formatLabelSelector, selectorOf, selectorOfLabels } from '../../objects/selector.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
+import { dnsSubdomain } from '../../objects/names.ts'
+import { FieldErrors } from '../../resources/field-errors.ts'
+import { validateMetadata } from '../../resources/metadata.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import { readObject } from '../bodies/body.ts'
 import type { BodyKind } from '../bodies/body.ts'
@@ -57,9 +60,7 @@ async function changeScale(
       const scale = await wanted(scaleOf(definition, old))
       const replicas = numberIn(scale, 'spec', 'replicas') ?? 0
       // A custom resource says itself what its numbers may be.
-      if (replicas < 0 && definition.form === undefined) {
-        throw invalid({ group: 'autoscaling', kind: 'Scale' }, target.name, [{ type: 'FieldValueInvalid', field: 'spec.replicas', detail: `Invalid value: ${replicas}: must be greater than or equal to 0` }])
-      }
+      if (definition.form === undefined) checkScale(scale, target.name)
       const version = metadataText(scale, 'resourceVersion')
       const changed = setPath(old, (definition.scale?.specReplicas ?? '').split('.').filter((part) => part !== ''), replicas)
       return { object: withMetadata(changed, { resourceVersion: version === '' ? undefined : version }) }
@@ -69,6 +70,13 @@ async function changeScale(
   if (answer.kind !== 'object') return answer
   const type = { apiVersion: apiVersionOf(definition), kind: definition.kind }
   return { kind: 'value', code: 200, value: scaleOf(definition, decodeObject(answer.bytes, type, answer.revision)) }
+}
+
+function checkScale(scale: JsonObject, name: string): void {
+  const errors = new FieldErrors()
+  validateMetadata(errors, scale, true, dnsSubdomain)
+  errors.nonNegative('spec.replicas', numberIn(scale, 'spec', 'replicas'))
+  if (errors.count() > 0) throw invalid(scaleKind, name, errors.list())
 }
 
 function setPath(object: JsonObject, path: readonly string[], value: Json): JsonObject {

@@ -4,10 +4,8 @@ import { isEqual, listIn, mapItems, numberIn, objectIn, objectsIn, stringIn, wit
 import { between } from '../../objects/names.ts'
 import { byValue } from '../../objects/patch/identity.ts'
 import { isMirrorPod } from '../../objects/pods/references.ts'
-import { requireFields } from '../field-checks.ts'
 import { goQuoted, goStringMap, verbatim } from '../field-errors.ts'
-import { validateAnnotationChanges, validatePodAnnotations } from './annotations.ts'
-import { validateImageText } from './containers.ts'
+import { validateAnnotationChanges } from './annotations.ts'
 import { lastingLists } from './every-container.ts'
 import { demanded } from './placement.ts'
 import { changedFields, goStruct } from './shown.ts'
@@ -25,17 +23,12 @@ const changeable = [
 /** Checks an update through the Pod's own path. */
 export function validatePodUpdate(errors: FieldErrors, pod: JsonOf<Pod>, old: JsonOf<Pod>): void {
   const [spec, before] = [objectIn(pod, 'spec'), objectIn(old, 'spec')]
-  validatePodAnnotations(errors, objectIn(pod, 'metadata', 'annotations'), spec, 'metadata.annotations')
   // Most updates are of labels and finalizers. The stored spec brings no fault.
   if (isEqual(spec, before)) return validateAnnotationChanges(errors, pod, old)
   validatePodSpec(errors, pod)
   validateAnnotationChanges(errors, pod, old)
   for (const list of lastingLists) {
     if (listIn(spec, list).length !== listIn(before, list).length) return errors.forbidden(`spec.${list}`, 'pod updates may not add or remove containers')
-    for (const [at, container] of objectsIn(spec, list).entries()) {
-      requireFields(errors, `spec.${list}[${at}]`, container, 'image')
-      validateImageText(errors, container, `spec.${list}[${at}]`)
-    }
   }
   if (!validateDeadlineChange(errors, numberIn(spec, 'activeDeadlineSeconds'), numberIn(before, 'activeDeadlineSeconds'))) return
   validateTolerationsKept(errors, spec, before)

@@ -75,9 +75,7 @@ export function validateMetric(errors: FieldErrors, metric: JsonOf<MetricSpec>, 
   checkWord(errors, `${path}.type`, type, sourceTypes)
   if (first === 'resource' || first === 'containerResource') validateUsage(errors, metric, first, `${path}.${first}`)
   else if (first !== undefined) validateServed(errors, metric, first, `${path}.${first}`)
-  // The reference says it twice: of the type, and of what the type should name.
-  if (named === undefined) errors.notSupported(`${path}.type`, type, sourceTypes)
-  else if (!present.includes(named)) errors.required(`${path}.${named}`, 'must populate information for the given metric source')
+  if (named !== undefined && !present.includes(named)) errors.required(`${path}.${named}`, 'must populate information for the given metric source')
   if (present.length === 1) return
   for (const other of present) if (other !== named) errors.forbidden(`${path}.${other}`, 'must populate the given metric source only')
 }

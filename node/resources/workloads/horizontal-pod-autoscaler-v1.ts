@@ -45,10 +45,18 @@ interface Autoscaler {
   readonly status?: Partial<FirstStatus & HorizontalPodAutoscalerStatus> | undefined
 }
 
+/** Amounts that the first version always has, by the type of their metric. */
+const alwaysWritten: { readonly [source: string]: readonly string[] } = {
+  object: ['targetValue', 'currentValue'], pods: ['targetAverageValue', 'currentAverageValue'], resource: ['currentAverageValue'],
+  containerResource: ['currentAverageValue'], external: ['currentValue'],
+}
+
+const zeroOf = (source: string, flat: string): string | undefined => (alwaysWritten[source]?.includes(flat) === true ? '0' : undefined)
+
 /** A metric in the flat form that the annotations have. */
 function flattened(metric: JsonObject, forms: { readonly [source: string]: Fields }): JsonObject {
   const parts = Object.entries(forms).filter(([source]) => has(metric, source)).map(([source, fields]): [string, JsonObject] =>
-    [source, Object.fromEntries(fields.map(([path, flat]): [string, Json | undefined] => [flat, valueIn(metric, source, ...path)]))])
+    [source, Object.fromEntries(fields.map(([path, flat]): [string, Json | undefined] => [flat, valueIn(metric, source, ...path) ?? zeroOf(source, flat)]))])
   return { type: stringIn(metric, 'type'), ...Object.fromEntries(parts) }
 }
 

@@ -1,5 +1,6 @@
 // Lets the file of a Pod be applied again that was made while the cluster spoke Kubernetes 1.32, which dropped some of its fields.
 // A Pod cannot get them later, so they are left out once more, this time with a warning.
+import { speaks } from '../../../base/releases.ts'
 import { has, mapField, mapItems, objectIn, objectsIn, withFields } from '../../../objects/access.ts'
 import type { Container, Pod } from '../../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../../objects/json.ts'
@@ -12,7 +13,8 @@ export const earlierPods: AdmissionPlugin = {
   // Such a Pod has no generation.
   handles: ({ definition, subresource, operation, old }) =>
     operation === 'update' && subresource === '' && definition.group === '' && definition.resource === 'pods' && !has(old, 'metadata', 'generation'),
-  admit: ({ object, old = {}, warn }) => {
+  admit: ({ object, old = {}, warn }, world) => {
+    if (!speaks({ release: world.release() }, '1.36')) return object
     const [pod, stored]: readonly [JsonOf<Pod>, JsonOf<Pod>] = [object, old]
     const without = (holder: JsonObject, before: JsonObject, field: string, path: string): JsonObject => {
       if (!has(holder, field) || has(before, field)) return holder

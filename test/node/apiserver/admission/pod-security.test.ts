@@ -2,8 +2,9 @@
 // recorded from the reference server.
 import { deepEqual, equal } from 'node:assert/strict'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { securityViolations } from '../../../../node/objects/pods/security-levels.ts'
+import { type SecurityLevel, securityViolations, violationsOf } from '../../../../node/objects/pods/security-levels.ts'
 import { ApiFixture } from '../../../support/api-fixture.ts'
+import { podNamespace, write } from '../../../support/api-writes.ts'
 
 const unrestricted = 'allowPrivilegeEscalation != false (container "c" must set securityContext.allowPrivilegeEscalation=false), unrestricted capabilities (container "c" must set securityContext.capabilities.drop=["ALL"]), '
 const undecided = 'runAsNonRoot != true (pod or container "c" must set securityContext.runAsNonRoot=true), seccompProfile (pod or container "c" must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost")'
@@ -37,13 +38,13 @@ describe('apiserver / admission / pod security', () => {
     deepEqual(await create('baseline', { containers: [{ name: 'c', image: 'i', ports: [{ containerPort: 80, hostPort: 80 }] }] }), [403, 'pods "p" is forbidden: violates PodSecurity "baseline:latest": hostPort (container "c" uses hostPort 80)'])
   })
 
-  it('refuses a seccomp profile from outside the folder of profiles, where a Pod could have written it', async () => {
+  it('refuses a seccomp profile from outside the folder of profiles, where a Pod could have written it', () => {
     const using = (localhostProfile: string): JsonObject => ({
       securityContext: { runAsNonRoot: true, seccompProfile: { type: 'Localhost', localhostProfile } }, containers: [{ name: 'c', image: 'i', securityContext: modest }],
     })
-    for (const level of ['baseline', 'restricted']) {
-      const statuses = await Promise.all(['profiles/a.json', '/var/lib/kubelet/pods/u/a.json', '../pods/u/a.json'].map(async (path) => (await create(level, using(path)))[0]))
-      deepEqual(statuses, [201, 403, 403])
+    for (const level of ['baseline', 'restricted'] as const) {
+      const paths = ['profiles/a.json', '/var/lib/kubelet/pods/u/a.json', '../pods/u/a.json']
+      deepEqual(paths.map((path) => securityViolations({ spec: using(path) }, level) === ''), [true, false, false])
     }
   })
 
@@ -62,6 +63,44 @@ describe('apiserver / admission / pod security', () => {
   it('refuses a level that is none', async () => {
     deepEqual(await post('/api/v1/namespaces', { metadata: { name: 'x', labels: { 'pod-security.kubernetes.io/enforce': 'frob' } } }),
       [422, 'Namespace "x" is invalid: metadata.labels[pod-security.kubernetes.io/enforce]: Invalid value: "frob": must be one of privileged, baseline, restricted'])
+  })
+
+  it('judges by the release that the namespace names, and at most by that of the cluster', async () => {
+    const probing = { containers: [{ name: 'c', image: 'i', livenessProbe: { tcpSocket: { host: 'db.example', port: 1 } } }] }
+    await podNamespace(fixture, 'pinned', { 'pod-security.kubernetes.io/enforce': 'baseline', 'pod-security.kubernetes.io/enforce-version': 'v1.33' })
+    deepEqual(await create('baseline', probing),
+      [403, 'pods "p" is forbidden: violates PodSecurity "baseline:latest": probe or lifecycle host (container "c" uses probe or lifecycle host "db.example")'])
+    equal((await create('pinned', probing))[0], 201)
+    fixture.release = '1.32'
+    const [status] = await create('baseline', probing)
+    fixture.release = '1.36'
+    equal(status, 201)
+  })
+
+  it('lets a Pod with users of its own be root, and allows what each release has added', () => {
+    const ownUsers = (context: JsonObject): JsonObject => ({
+      spec: {
+        hostUsers: false, securityContext: { runAsUser: 0, seccompProfile: { type: 'RuntimeDefault' } }, volumes: [{ name: 'v', image: { reference: 'i' } }],
+        containers: [{ name: 'c', securityContext: { ...modest, ...context } }],
+      },
+    })
+    const faults = (pod: JsonObject, level: SecurityLevel, minor: number): readonly string[] => violationsOf(pod, level, minor).map(([what]) => what)
+    deepEqual([faults(ownUsers({}), 'restricted', 34), faults(ownUsers({}), 'restricted', 35)], [['runAsNonRoot != true', 'runAsUser=0'], []])
+    const unmasked = ownUsers({ procMount: 'Unmasked' })
+    deepEqual([faults(unmasked, 'baseline', 34), faults(unmasked, 'baseline', 35), faults(unmasked, 'restricted', 35)], [['procMount'], [], ['procMount']])
+    const tuned = { spec: { securityContext: { sysctls: [{ name: 'net.ipv4.tcp_rmem' }] } } }
+    deepEqual([faults(tuned, 'baseline', 31), faults(tuned, 'baseline', 32)], [['forbidden sysctls'], []])
+  })
+
+  it('tells who raises a level of the Pods that violate it, and lets those be changed but for their images', async () => {
+    const namespace = await podNamespace(fixture, 'raised')
+    for (const [name, hostPID] of [['b', true], ['a', true], ['plain', false]] as const) {
+      await write(fixture, 'POST', `${namespace}/pods`, { metadata: { name }, spec: { hostPID, containers: [{ name: 'c', image: 'i' }] } })
+    }
+    const { warnings } = await write(fixture, 'PATCH', namespace, { metadata: { labels: { 'pod-security.kubernetes.io/enforce': 'baseline' } } })
+    deepEqual(warnings, ['existing pods in namespace "raised" violate the new PodSecurity enforce level "baseline:latest"', 'a (and 1 other pod): host namespaces'])
+    equal((await write(fixture, 'PATCH', `${namespace}/pods/a`, { spec: { activeDeadlineSeconds: 5 } })).code, 200)
+    equal((await write(fixture, 'PATCH', `${namespace}/pods/a`, { spec: { containers: [{ name: 'c', image: 'other' }] } })).code, 403)
   })
 
   it('names all who ask for the same', () => {
