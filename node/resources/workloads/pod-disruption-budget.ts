@@ -48,7 +48,6 @@ export const podDisruptionBudgets = defineKind({
   definition: 'io.k8s.api.policy.v1.PodDisruptionBudget',
   subresources: ['status'],
   nameRule: pathSegment,
-  finalizersAre: 'plain',
   hasGeneration: true,
   validate,
   cells: (object, nowMs) => [name(object), boundCell(object, 'minAvailable'), boundCell(object, 'maxUnavailable'), numberIn(object, 'status', 'disruptionsAllowed') ?? 0, age(object, nowMs)],

@@ -31,7 +31,7 @@ describe('resources / horizontal pod autoscaler v1', () => {
       metadata: {
         name: 'conv',
         annotations: {
-          'autoscaling.alpha.kubernetes.io/behavior': '{"ScaleUp":{"StabilizationWindowSeconds":0,"SelectPolicy":"Max","Policies":[{"Type":"Pods","Value":4,"PeriodSeconds":15},{"Type":"Percent","Value":100,"PeriodSeconds":15}]},"ScaleDown":{"StabilizationWindowSeconds":5,"SelectPolicy":"Max","Policies":[{"Type":"Percent","Value":100,"PeriodSeconds":15}]}}',
+          'autoscaling.alpha.kubernetes.io/behavior': '{"ScaleUp":{"StabilizationWindowSeconds":0,"SelectPolicy":"Max","Policies":[{"Type":"Pods","Value":4,"PeriodSeconds":15},{"Type":"Percent","Value":100,"PeriodSeconds":15}],"Tolerance":null},"ScaleDown":{"StabilizationWindowSeconds":5,"SelectPolicy":"Max","Policies":[{"Type":"Percent","Value":100,"PeriodSeconds":15}],"Tolerance":null}}',
           'autoscaling.alpha.kubernetes.io/metrics': '[{"type":"Resource","resource":{"name":"memory","targetAverageValue":"100Mi"}}]',
         },
       },
@@ -60,11 +60,11 @@ describe('resources / horizontal pod autoscaler v1', () => {
   })
 
   it('takes the simple form, its defaults and its findings', () => {
-    const given: JsonObject = { kind: 'HorizontalPodAutoscaler', apiVersion: 'autoscaling/v1', metadata: { name: 'x' }, spec: { scaleTargetRef: { kind: 'Deployment', name: 'd' }, maxReplicas: 3 } }
+    const given: JsonObject = { kind: 'HorizontalPodAutoscaler', apiVersion: 'autoscaling/v1', metadata: { name: 'x' }, spec: { scaleTargetRef: { kind: 'Deployment', name: 'd', apiVersion: 'apps/v1' }, maxReplicas: 3 } }
     const made = first.prepare(first.defaults(given), undefined, context('create'))
-    deepEqual(made.spec, { scaleTargetRef: { kind: 'Deployment', name: 'd' }, maxReplicas: 3, minReplicas: 1, targetCPUUtilizationPercentage: 80 })
+    deepEqual(made.spec, { scaleTargetRef: { kind: 'Deployment', name: 'd', apiVersion: 'apps/v1' }, maxReplicas: 3, minReplicas: 1, targetCPUUtilizationPercentage: 80 })
     deepEqual(first.validate(made, undefined, context('create')).filter((one) => one.field.startsWith('spec')), [])
-    const wrong = first.defaults({ ...given, spec: { scaleTargetRef: { kind: 'Deployment', name: 'd' }, maxReplicas: 3, targetCPUUtilizationPercentage: -1 } })
+    const wrong = first.defaults({ ...given, spec: { scaleTargetRef: { kind: 'Deployment', name: 'd', apiVersion: 'apps/v1' }, maxReplicas: 3, targetCPUUtilizationPercentage: -1 } })
     deepEqual(first.validate(wrong, undefined, context('create')).filter((one) => one.field.startsWith('spec')).map((one) => one.field), ['spec.metrics[0].resource.target.averageUtilization'])
     deepEqual(first.cells({ ...made, status: { currentReplicas: 2 } }, 0).slice(1, 6), ['Deployment/d', 'cpu: <unknown>/80%', '1', 3, 2])
   })

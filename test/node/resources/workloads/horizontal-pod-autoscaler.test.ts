@@ -4,7 +4,7 @@ import type { JsonObject } from '../../../../node/objects/json.ts'
 import { horizontalPodAutoscalers as kind } from '../../../../node/resources/workloads/horizontal-pod-autoscaler.ts'
 
 const context = { nowMs: 0, operation: 'create', subresource: '', random: { uid: () => 'u', suffix: () => 's' } } as const
-const made = (spec: JsonObject): JsonObject => kind.defaults({ metadata: { name: 'web', namespace: 'default' }, spec: { scaleTargetRef: { kind: 'Deployment', name: 'web' }, maxReplicas: 5, ...spec } })
+const made = (spec: JsonObject): JsonObject => kind.defaults({ metadata: { name: 'web', namespace: 'default' }, spec: { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' }, maxReplicas: 5, ...spec } })
 const findings = (spec: JsonObject): readonly string[] => kind.validate(made(spec), undefined, context).map((one) => `${one.field}: ${one.detail}`)
 const cpu = { type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: 60 } } }
 
@@ -12,7 +12,7 @@ describe('resources / horizontal pod autoscaler', () => {
   it('fills the least size, a metric, and both ways of a behavior', () => {
     const { spec } = made({ behavior: { scaleUp: { stabilizationWindowSeconds: 30 } } })
     deepEqual(spec, {
-      scaleTargetRef: { kind: 'Deployment', name: 'web' }, minReplicas: 1, maxReplicas: 5,
+      scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' }, minReplicas: 1, maxReplicas: 5,
       metrics: [{ type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: 80 } } }],
       behavior: {
         scaleUp: { stabilizationWindowSeconds: 30, selectPolicy: 'Max', policies: [{ type: 'Pods', value: 4, periodSeconds: 15 }, { type: 'Percent', value: 100, periodSeconds: 15 }] },
@@ -26,7 +26,7 @@ describe('resources / horizontal pod autoscaler', () => {
     deepEqual(findings({ metrics: [cpu] }), [])
     deepEqual(findings({ minReplicas: 0 }), ['spec.minReplicas: Invalid value: 0: must be greater than or equal to 1', 'spec.metrics: Forbidden: must specify at least one Object or External metric to support scaling to zero replicas'])
     deepEqual(findings({ minReplicas: 7 }), ['spec.maxReplicas: Invalid value: 5: must be greater than or equal to `minReplicas`'])
-    deepEqual(findings({ scaleTargetRef: { kind: 'Deployment' } }), ['spec.scaleTargetRef.name: Required value'])
+    deepEqual(findings({ scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment' } }), ['spec.scaleTargetRef.name: Required value'])
     deepEqual(findings({ metrics: [{ type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization' } } }] }), ['spec.metrics[0].resource.target.averageUtilization: Required value: must set either a target raw value or a target utilization'])
     deepEqual(findings({ metrics: [{ type: 'Pods' }] }), ['spec.metrics[0].pods: Required value: must populate information for the given metric source'])
     deepEqual(findings({ behavior: { scaleDown: { stabilizationWindowSeconds: 4000 } } }), ['spec.behavior.scaleDown.stabilizationWindowSeconds: Invalid value: 4000: must be less than or equal to 3600'])
