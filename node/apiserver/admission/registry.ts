@@ -22,6 +22,7 @@ import { runtimeClass } from './runtime-class.ts'
 import { serviceAccount } from './service-account.ts'
 import { inSpokenRelease } from './spoken-release.ts'
 import { claimResize, defaultStorageClass } from './storage-class.ts'
+import { teamSettings } from './team-settings.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
 
 /** They see an object a second time if a webhook or a policy has changed it. */
@@ -31,7 +32,7 @@ const plugins: readonly AdmissionPlugin[] = [
 ]
 
 /** Those that only judge, and see the object as it would be stored. */
-const judges: readonly AdmissionPlugin[] = [mountableSecrets, podSecurity, podResize, laterValues, ingressWarnings, deviceClaims]
+const judges: readonly AdmissionPlugin[] = [teamSettings, mountableSecrets, podSecurity, podResize, laterValues, ingressWarnings, deviceClaims]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */
 function isConfigured(resource: string, request: AdmissionRequest, world: AdmissionWorld): boolean {

@@ -33,8 +33,7 @@ function validate(errors: FieldErrors, pod: JsonOf<Pod>, old: JsonOf<Pod> | unde
 
 /** The spec is spoken of once, when it can still be put right. */
 function warnings(pod: JsonOf<Pod>, old: JsonOf<Pod> | undefined): readonly string[] {
-  if (old === undefined) return [...nameWarnings(name(pod), "the Pod's hostname"), ...podWarnings(pod, '')]
-  return pod.status === old.status ? [] : statusWarnings(objectIn(pod, 'status'))
+  return old === undefined ? [...nameWarnings(name(pod), "the Pod's hostname"), ...podWarnings(pod, '')] : []
 }
 
 /** How long the Pod may take to end: nothing of it runs before it has a Node or after it is over. */
@@ -69,6 +68,7 @@ export const pods = defineKind({
   prepare: preparePod,
   validate,
   warnings,
+  statusWarnings: (pod) => statusWarnings(objectIn(pod, 'status')),
   cells: podCells,
   selectable,
   gracePeriodSeconds,
