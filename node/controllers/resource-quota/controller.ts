@@ -3,9 +3,10 @@ import type { WorkResult } from '../../base/work-queue.ts'
 import { isNotFound } from '../../client/errors.ts'
 import type { Informer } from '../../client/informer.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { resourceQuotas } from '../../client/resource-types.ts'
+import { deviceClasses, resourceQuotas } from '../../client/resource-types.ts'
 import type { ApiObject } from '../../client/types.ts'
 import { objectIn } from '../../objects/access.ts'
+import { mayLimitClaims } from '../../objects/devices/quota.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
@@ -47,8 +48,12 @@ export function resourceQuotaController({ client, informers, catalog }: Controll
     // A kind that nobody serves has no objects.
     const counted = kinds.flatMap(({ group, resource }) => served.find((one) => one.group === group && one.resource === resource && one.namespaced) ?? []).map((type) => informers.of(type))
     counted.forEach(follow)
-    if (!counted.every((informer) => informer.hasSynced())) return { againAfterMs: missingEveryMs }
-    const status = planUsage(plain, counted.flatMap(({ type, cache }) => [...footprints.count(type.group, type.resource, cache.inNamespace(quota.metadata.namespace), asObject)]))
+    // A cluster that speaks an earlier release has no classes of devices.
+    const hasClasses = served.some(({ group, resource }) => group === deviceClasses.group && resource === deviceClasses.resource)
+    const classes = hasClasses && mayLimitClaims(plain) ? [informers.of(deviceClasses)] : []
+    if (![...counted, ...classes].every((informer) => informer.hasSynced())) return { againAfterMs: missingEveryMs }
+    const counts = counted.flatMap(({ type, cache }) => [...footprints.count(type.group, type.resource, cache.inNamespace(quota.metadata.namespace), asObject)])
+    const status = planUsage(plain, counts, classes.flatMap(({ cache }) => cache.list().map(asObject)))
     try {
       if (!isSameUse(objectIn(plain, 'status'), status)) await patchStatus(client, quotas, quota, withoutOld(objectIn(plain, 'status'), status))
     } catch (error) {
