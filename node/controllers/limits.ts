@@ -76,3 +76,6 @@ export const disruptionUnconfirmedMs = 120_000
 
 /** What a claim or a Pod waits for is told again after this time, while it is still so. */
 export const volumeRetellMs = 900_000
+
+/** How often a disruption budget asks for the size of owners that no informer watches. */
+export const foreignScaleEveryMs = 30_000

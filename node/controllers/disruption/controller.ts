@@ -14,12 +14,31 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { PodDisruptionBudget } from '../../objects/generated/policy-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { selects } from '../../objects/pods/label-match.ts'
+import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { candidates } from '../label-index.ts'
-import { hasUnmanagedPods, planDisruption } from './plan.ts'
+import { foreignScaleEveryMs } from '../limits.ts'
+import { readScale } from '../scales.ts'
+import { asksOwners, planDisruption } from './plan.ts'
 
 const unmanagedMessage = 'Some of the selected Pods have no owner that says how many there should be, and are not expected. Give minAvailable as a number to count them.'
+
+/** Owners whose size the informers know. */
+const watchedOwners = new Set(['ReplicaSet', 'ReplicationController', 'StatefulSet'])
+
+/** By their uid, the sizes of the Pods' other owners, such as an operator's objects. Undefined for one that has no scale. */
+async function foreignScales(deps: ControllerDeps, pods: readonly Pod[], signal: AbortSignal): Promise<ReadonlyMap<string, number | undefined>> {
+  const sizes = new Map<string, number | undefined>()
+  for (const pod of pods) {
+    const owner = controllerOf(pod.metadata)
+    if (owner === undefined || isPodTerminal(pod) || watchedOwners.has(owner.kind) || sizes.has(owner.uid)) continue
+    const found = await readScale(deps, pod.metadata.namespace, owner, signal)
+    const isOwners = typeof found !== 'string' && found.scale.metadata.uid === owner.uid
+    sizes.set(owner.uid, isOwners ? found.scale.spec?.replicas ?? 0 : undefined)
+  }
+  return sizes
+}
 
 /** The disruption controller. */
 export function disruptionController(deps: ControllerDeps): Controller {
@@ -34,10 +53,12 @@ export function disruptionController(deps: ControllerDeps): Controller {
   /** By budget, the owners whose size it has asked for, as `kind/name`. A change of any other leaves its status as it is. */
   const askedOwners = new Map<string, ReadonlySet<string>>()
 
-  const scaleOf = (pod: Pod, asked: Set<string>): { readonly owner: string; readonly replicas: number } | undefined => {
+  const scaleOf = (pod: Pod, asked: Set<string>, foreign: ReadonlyMap<string, number | undefined>): { readonly owner: string; readonly replicas: number } | undefined => {
     const owner = controllerOf(pod.metadata)
     const key = `${pod.metadata.namespace}/${owner?.name}`
     asked.add(`${owner?.kind}/${owner?.name}`)
+    const size = foreign.get(owner?.uid ?? '')
+    if (owner !== undefined && size !== undefined) return { owner: owner.uid, replicas: size }
     if (owner?.kind === 'StatefulSet') {
       const replicas = statefulSets.cache.get(key)?.spec?.replicas
       return replicas === undefined ? undefined : { owner: owner.uid, replicas }
@@ -52,20 +73,22 @@ export function disruptionController(deps: ControllerDeps): Controller {
     return { owner: owner.uid, replicas: set.spec?.replicas ?? 1 }
   }
 
-  const reconcile = async (key: string): Promise<WorkResult> => {
+  const reconcile = async (key: string, signal: AbortSignal): Promise<WorkResult> => {
     const budget = budgets.cache.get(key)
     askedOwners.delete(key)
     if (budget === undefined) return settled
     const selected = candidates(pods, budget, budget.spec?.selector?.matchLabels).filter((pod) => selects(budget.spec?.selector, pod.metadata.labels))
+    const foreign = await foreignScales(deps, asksOwners(budget) ? selected : [], signal)
     const asked = new Set<string>()
     askedOwners.set(key, asked)
-    const plan = planDisruption({ budget, pods: selected, scaleOf: (pod) => scaleOf(pod, asked), nowMs: deps.clock.wallMs() })
+    const plan = planDisruption({ budget, pods: selected, scaleOf: (pod) => scaleOf(pod, asked, foreign), nowMs: deps.clock.wallMs() })
     const about = referenceTo(budgetType, budget)
     if (selected.length === 0) events.event(about, 'Normal', 'NoPods', 'No matching pods found')
-    if (hasUnmanagedPods(budget, selected)) events.event(about, 'Warning', 'UnmanagedPods', unmanagedMessage)
+    const hasUnmanaged = asksOwners(budget) && selected.some((pod) => controllerOf(pod.metadata) === undefined)
+    if (hasUnmanaged) events.event(about, 'Warning', 'UnmanagedPods', unmanagedMessage)
     if (plan.failure !== undefined) events.event(about, 'Warning', 'CalculateExpectedPodCountFailed', `Failed to calculate the number of expected pods: ${plan.failure}`)
     await report(budget, plan.status)
-    return { againAfterMs: plan.againAfterMs }
+    return { againAfterMs: foreign.size === 0 ? plan.againAfterMs : Math.min(plan.againAfterMs ?? foreignScaleEveryMs, foreignScaleEveryMs) }
   }
 
   const report = async (budget: PodDisruptionBudget, status: NonNullable<PodDisruptionBudget['status']>): Promise<void> => {

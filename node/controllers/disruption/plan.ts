@@ -49,11 +49,8 @@ export function planDisruption(view: DisruptionView): DisruptionPlan {
   }
 }
 
-/** Whether the budget counts from what owners want, and selects a Pod that has no owner. */
-export function hasUnmanagedPods({ spec }: PodDisruptionBudget, pods: readonly Pod[]): boolean {
-  const asksOwners = spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === 'string'
-  return asksOwners && pods.some((pod) => controllerOf(pod.metadata) === undefined)
-}
+/** Whether the budget counts from the replicas that the Pods' owners want. */
+export const asksOwners = ({ spec }: PodDisruptionBudget): boolean => spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === 'string'
 
 /** Evicted Pods that are still there: they count as gone, unless nothing becomes of it for long. */
 function unconfirmed(budget: PodDisruptionBudget, pods: readonly Pod[], nowMs: number): { readonly [pod: string]: string } {

@@ -13,6 +13,7 @@ import { sameJson } from '../../objects/pods/fnv.ts'
 import { type LabelSelector, matchesLabels, parseLabelSelector } from '../../objects/selector.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { candidates } from '../label-index.ts'
+import { readScale } from '../scales.ts'
 import { syncEveryMs } from './limits.ts'
 import type { PodMetrics } from './metric-world.ts'
 import { OutsideMeasures } from './outside-measures.ts'
@@ -20,8 +21,6 @@ import { planScale, statusAfter, withCondition } from './plan.ts'
 import type { Plan } from './plan.ts'
 import type { History, Reason } from './rate.ts'
 
-/** How old the list of kinds may be in which a target's kind is looked up. */
-const catalogFreshMs = 30_000
 const changesKeptMs = 1_800_000
 
 interface Memory {
@@ -67,27 +66,10 @@ class HpaController implements Controller {
       this.#memory.delete(key)
       return settled
     }
-    const found = await this.#scale(hpa, signal)
+    const found = await readScale(this.#deps, hpa.metadata.namespace, hpa.spec?.scaleTargetRef, signal)
     if (typeof found === 'string') await this.#cannotScale(hpa, found)
     else await this.#autoscale(key, hpa, found.path, found.scale, signal)
     return { againAfterMs: syncEveryMs }
-  }
-
-  /** The target's scale and where it is written, or why there is none. */
-  async #scale(hpa: HorizontalPodAutoscaler, signal: AbortSignal): Promise<{ readonly path: string; readonly scale: Scale } | string> {
-    const target = hpa.spec?.scaleTargetRef
-    const group = target?.apiVersion?.includes('/') === true ? target.apiVersion.split('/')[0] ?? '' : ''
-    const kinds = await this.#deps.catalog.refresh(catalogFreshMs, signal)
-    const type = kinds.find((one) => one.group === group && one.kind === target?.kind)
-    if (type === undefined) return `no matches for kind ${JSON.stringify(target?.kind)} in group ${JSON.stringify(group)}`
-    const path = this.#deps.client.resource(type).path(hpa.metadata.namespace, target?.name, 'scale')
-    try {
-      // The path names the kind of the answer.
-      return { path, scale: await this.#deps.client.transport.send({ method: 'GET', path }, signal) as Scale }
-    } catch (error) {
-      if (!(error instanceof ApiError)) throw error
-      return error.message
-    }
   }
 
   async #cannotScale(hpa: HorizontalPodAutoscaler, message: string): Promise<void> {
