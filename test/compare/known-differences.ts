@@ -62,7 +62,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     because: 'meant', reason: 'Where a claim holds a Pod back, the real scheduler ends its message with an inner error, and Shoal with what preemption could do.',
-    inStories: true, where: /unbound immediate PersistentVolumeClaims/, real: /not found/, ours: /preemption: .* for scheduling\./,
+    inStories: true, where: /available: (pod has unbound|persistentvolumeclaim)/, real: /not found(?="?$)/, ours: /preemption: .* for scheduling\./,
   },
   {
     because: 'meant', reason: "Endpoints do not carry the time of their last cause, which serves only kube-proxy's metrics.",
@@ -79,6 +79,14 @@ export const knownDifferences: readonly KnownDifference[] = [
   {
     because: 'meant', reason: 'A budget that selects Pods without an owner says so in fewer words, and without a Go struct.',
     inStories: true, where: /^Event .* UnmanagedPods/, real: /(?<=controllermanager: ).*/, ours: /(?<=controllermanager: ).*/,
+  },
+  {
+    because: 'meant', reason: 'A Job of `kubectl create job --from=cronjob/NAME` is no cause for a warning.',
+    inStories: true, where: /^Event CronJob .* UnexpectedJob/,
+  },
+  {
+    because: 'meant', reason: 'Shoal has the metrics API built in, and the real side has none.',
+    inStories: true, id: /^autoscaler/, real: /unable to fetch metrics from [^"]*/, ours: /no metrics returned from resource metrics API/,
   },
   {
     because: 'newer', reason: 'A Job that is suspended loses its start time.',
