@@ -9,6 +9,7 @@ import type { Tokens } from '../../identity/tokens.ts'
 import type { ReadableNamespaces } from '../../identity/readable-namespaces.ts'
 import type { User } from '../../identity/users.ts'
 import type { Auditing } from '../audit/auditing.ts'
+import type { Auditor } from '../audit/auditor.ts'
 import type { Arrival, AuditTrail } from '../audit/trail.ts'
 import type { Answer, Body, Call, Staleness } from '../call.ts'
 import { DashboardDesk, isDashboard } from '../dashboard/desk.ts'
@@ -97,21 +98,18 @@ export class Front {
   }
 
   /** Serves one exchange to its end; never throws. */
-  async serve(plain: Exchange): Promise<void> {
+  async serve(exchange: Exchange): Promise<void> {
     const startMs = this.#deps.clock.bootMs()
-    const [path = '/', search = ''] = splitTarget(plain.target)
+    const [path = '/', search = ''] = splitTarget(exchange.target)
     const query = new URLSearchParams(search)
-    const info = requestInfo(plain.method, path, query)
-    const auditing = isDashboard(path) ? undefined : this.#deps.auditing.auditor()
-    const auditor = auditing === undefined ? undefined : await auditing
-    const trail = auditor?.begin(this.#arrival(plain, { path, query, info }, isLongRunning(info)))
-    const exchange = auditor === undefined || trail === undefined ? plain : auditor.observed(plain, trail)
-    const code = await this.#guarded(exchange, { path, query, info, trail }).catch((error: unknown) => {
+    const info = requestInfo(exchange.method, path, query)
+    const auditor = isDashboard(path) ? undefined : this.#deps.auditing.auditor()
+    const serving = auditor === undefined ? this.#guarded(exchange, { path, query, info, trail: undefined }) : this.#audited(auditor, exchange, { path, query, info })
+    const code = await serving.catch((error: unknown) => {
       // The refusal itself could not be sent: the connection is gone.
       this.#deps.logger.debug('answer not sent', { path, error })
       return 499
     })
-    trail?.ended(code)
     const labels = labelsOf(info, info.kind === 'resource' && this.#deps.handler.serves(info))
     this.#requests.answered(labels, code, isLongRunning(info) ? undefined : this.#deps.clock.bootMs() - startMs)
   }
@@ -135,6 +133,21 @@ export class Front {
     }
     trail?.started(101)
     if (trail !== undefined) whenClosed(() => trail.ended(101))
+  }
+
+  /** A request that cannot be audited is not served. */
+  async #audited(loading: Promise<Auditor>, exchange: Exchange, asked: Asked): Promise<number> {
+    let trail: AuditTrail | undefined
+    let code = 499
+    try {
+      const auditor = await loading
+      trail = auditor.begin(this.#arrival(exchange, asked, isLongRunning(asked.info)))
+      return code = await this.#guarded(auditor.observed(exchange, trail), { ...asked, trail })
+    } catch (error) {
+      return this.#refuse(exchange, error, asked.path)
+    } finally {
+      trail?.ended(code)
+    }
   }
 
   #arrival({ method, target, headers, connection = '' }: Sender, { query, info }: Asked, isLong: boolean): Arrival {

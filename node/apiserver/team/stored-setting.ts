@@ -23,7 +23,17 @@ export class StoredSetting<Value> {
   current(): Promise<Value> | undefined {
     const bytes = this.#store.get(this.#key)?.value
     if (bytes === undefined) this.#known = undefined
-    else if (bytes !== this.#known?.bytes) this.#known = { bytes, value: this.#read(objectIn(decodeObject(bytes, undefined, 0), 'data')) }
+    else if (bytes !== this.#known?.bytes) this.#known = { bytes, value: this.#valueOf(bytes) }
     return this.#known?.value
+  }
+
+  async #valueOf(bytes: Uint8Array): Promise<Value> {
+    try {
+      return await this.#read(objectIn(decodeObject(bytes, undefined, 0), 'data'))
+    } catch (error) {
+      // The requests that wait for it fail, and the next one tries again.
+      this.#known = undefined
+      throw error
+    }
   }
 }
