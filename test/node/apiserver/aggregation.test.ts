@@ -98,6 +98,8 @@ describe('apiserver / aggregation', function () {
     const created = asked.find(({ method }) => method === 'POST')
     deepEqual([created?.headers['x-remote-user'], created?.headers['x-remote-group'], created?.by], ['kubernetes-admin', 'system:masters, system:authenticated', frontProxy])
     match(created?.body ?? '', /"name":"two"/)
+    await fixture.kubectl.ok(['get', 'flunder', 'one', '--as', 'ann', '--as-group', 'system:masters', '--as-uid', '4711'])
+    equal(asked.findLast(({ path }) => path.endsWith('/one'))?.headers['x-remote-uid'], '4711')
   })
 
   it('kubectl explain tells what their server says of them', async () => {
