@@ -26,6 +26,8 @@ export interface RestoreView extends VolumeView {
 const kept = new Set(['core/pods', 'core/persistentvolumes', 'core/persistentvolumeclaims', 'batch/jobs', 'apps/controllerrevisions'])
 
 const serviceResource = 'core/services'
+/** One that is there keeps its finalizer, which belongs to its allocation; its spec cannot have changed. */
+const deviceClaimResource = 'resource.k8s.io/resourceclaims'
 
 /** Plans one object. */
 export function planObject({ key, place, object }: Candidate, view: RestoreView): Outcome {
@@ -36,6 +38,8 @@ export function planObject({ key, place, object }: Candidate, view: RestoreView)
   if (place.resource === 'core/pods') return { kind: 'create', object: asNew({ apiVersion: 'v1', kind: 'Pod', ...object }) }
   if (place.resource === 'core/persistentvolumeclaims') return planClaim(key, withOwners(object, view.uidNow), view)
   if (place.resource === 'core/persistentvolumes') return planVolume(key, object, view)
+  // Its devices were for Pods that are gone, and others may have them by now.
+  if (place.resource === deviceClaimResource) return { kind: 'make', puts: [{ key, object: withFields(withOwners(object, view.uidNow), { status: {} }) }] }
   return { kind: 'make', puts: [{ key, object: returned(withOwners(object, view.uidNow), place.resource, view) }] }
 }
 
@@ -56,7 +60,7 @@ function returned(object: JsonObject, resource: string, { isSameCluster }: Resto
 
 function planPresent(key: string, resource: string, before: JsonObject, now: JsonObject): Outcome {
   const isManaged = controllerOf(now) !== undefined || stringIn(now, 'type') === 'kubernetes.io/service-account-token'
-  if (kept.has(resource) || isManaged || valueIn(now, 'metadata', 'deletionTimestamp') !== undefined) return { kind: 'keep' }
+  if (kept.has(resource) || resource === deviceClaimResource || isManaged || valueIn(now, 'metadata', 'deletionTimestamp') !== undefined) return { kind: 'keep' }
   const object = setBack(before, now)
   const fields = differing(content(object), content(now))
   return fields.length === 0 ? { kind: 'keep' } : { kind: 'change', puts: [{ key, object }], fields }

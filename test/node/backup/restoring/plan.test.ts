@@ -51,6 +51,14 @@ describe('backup / restoring', () => {
     equal(away('batch/jobs/shop/done', { metadata: { ownerReferences: [{ kind: 'CronJob', uid: 'c', controller: true }] } }), undefined)
   })
 
+  it('a claim of devices comes back without them, and slices are left to their drivers', () => {
+    const key = '/registry/resource.k8s.io/resourceclaims/shop/gpu'
+    const claim = { metadata: { name: 'gpu' }, spec: {} }
+    const allocated = { ...claim, status: { allocation: { devices: { results: [{ device: 'gpu-0' }] } } } }
+    deepEqual(planObject(candidate(key, allocated), view()), { kind: 'make', puts: [{ key, object: { ...claim, status: {} } }] })
+    equal(staysAway(placeOf('/registry/resource.k8s.io/resourceslices/a'), {}), 'cluster')
+  })
+
   it('a Node gets back what people said of it, and nothing else', () => {
     const key = '/registry/core/nodes/a'
     const node = (labels: JsonObject, ...taints: readonly string[]): JsonObject => ({ metadata: { labels }, spec: { podCIDR: '10.0.0.0/24', taints: taints.map((name) => ({ key: name, effect: 'NoSchedule' })) } })
