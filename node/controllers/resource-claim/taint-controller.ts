@@ -6,12 +6,13 @@ import { together } from '../../client/informer.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import { pods as podType, resourceClaims as claimType, resourceSlices as sliceType } from '../../client/resource-types.ts'
 import { deviceClaimKeysOf, deviceId, hasClaims, resultsOf } from '../../objects/devices/claims.ts'
+import { poolIdOf } from '../../objects/devices/slices.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { ResourceClaim } from '../../objects/generated/resource-v1.ts'
 import { withPodCondition } from '../../objects/pods/lifecycle.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
-import { planEviction, poolOf, taintedDevicesOf } from './taint-plan.ts'
+import { planEviction, taintedDevicesOf } from './taint-plan.ts'
 
 const deviceIndex = 'device'
 const poolIndex = 'pool'
@@ -29,7 +30,7 @@ export function taintController({ informers, client, clock, events }: Controller
   const slices = informers.of(sliceType)
   const recorder = events('device-taint-eviction-controller')
   claims.addIndex(deviceIndex, (claim) => resultsOf(claim).map(deviceId))
-  slices.addIndex(poolIndex, (slice) => [poolOf(slice)])
+  slices.addIndex(poolIndex, (slice) => [poolIdOf(slice)])
 
   function addConsumers(sink: KeySink, { metadata, status }: ResourceClaim): void {
     for (const { name } of status?.reservedFor ?? []) sink.add(`${metadata.namespace}/${name}`)

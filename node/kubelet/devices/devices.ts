@@ -36,8 +36,8 @@ export interface DevicesDeps {
   /** The Node has more or fewer devices than before. */
   readonly onAmounts: () => void
   /** The status of the Pod would be another now. */
-  readonly onStatus?: (podUid: string) => void
-  readonly claims?: ClaimedDevices
+  readonly onStatus: (podUid: string) => void
+  readonly claims: ClaimedDevices
 }
 
 /** A Pod has its devices, or will never get them here, or not yet. */
@@ -54,7 +54,7 @@ export class Devices {
     this.#deps = deps
     this.#stock = new Stock({ ...deps, onChange: () => {
       deps.onAmounts()
-      for (const uid of this.#record.pods()) deps.onStatus?.(uid)
+      for (const uid of this.#record.pods()) deps.onStatus(uid)
       this.#saveSoon()
     } })
     this.#record = new DeviceRecord(folder, () => this.#stock.registered())
@@ -62,7 +62,7 @@ export class Devices {
 
   /** Remembers who has what. */
   async start(): Promise<void> {
-    await this.#deps.claims?.start()
+    await this.#deps.claims.start()
     try {
       this.#stock.restore(await this.#record.load())
     } catch (error) {
@@ -73,7 +73,7 @@ export class Devices {
 
   stop(): void {
     this.#stock.stop()
-    this.#deps.claims?.stop()
+    this.#deps.claims.stop()
   }
 
   /** Takes a plugin into service. Rejects with pluginCallFailed. */
@@ -88,7 +88,7 @@ export class Devices {
   }
 
   /** Whether the Pod gets the resource piece by piece, here or by a claim, so that the Node's numbers say nothing. */
-  isServed(resource: string, pod: Pod = { metadata: {} }): boolean {
+  isServed(resource: string, pod: Pod): boolean {
     return this.#stock.isServed(resource) || isClaimedResource(pod, resource)
   }
 
@@ -108,7 +108,7 @@ export class Devices {
 
   /** Pods that have something. */
   holders(): readonly string[] {
-    return [...this.#record.pods(), ...this.#deps.claims?.holders() ?? []]
+    return [...this.#record.pods(), ...this.#deps.claims.holders()]
   }
 
   /** Gives the Pod all devices for all its containers, or none. Safe to repeat: what it has it keeps. The signal ends the wait for a plugin. */
@@ -183,8 +183,8 @@ export class Devices {
   }
 
   /** Has the Pod's claims prepared, before its sandbox is made; answers why not, which the Pod is told by an event too. */
-  async prepare(pod: Pod, signal: AbortSignal): Promise<string | undefined> {
-    return this.#deps.claims?.prepare(pod, signal)
+  prepare(pod: Pod, signal: AbortSignal): Promise<string | undefined> {
+    return this.#deps.claims.prepare(pod, signal)
   }
 
   /** What a container that is about to start needs for its devices; undefined if it has none. Rejects with devicesFailed and pluginCallFailed. */
@@ -194,7 +194,7 @@ export class Devices {
     if (giving.kind !== 'given') throw devicesFailed.make({ reason: giving.kind === 'waits' ? giving.message : giving.refusal.message, mayWait: true })
     const held = this.#record.of(identityOf(pod).uid).filter((each) => each.container === container)
     const spec = containersOf(pod).find((each) => each.container.name === container)?.container
-    const cdiNames = spec === undefined ? [] : await this.#deps.claims?.cdiNames(pod, spec, signal) ?? []
+    const cdiNames = spec === undefined ? [] : await this.#deps.claims.cdiNames(pod, spec, signal)
     if (held.length === 0 && cdiNames.length === 0) return undefined
     for (const { resource, devices } of held) await this.#pluginOf(resource).preStart(devices.map(({ id }) => id), signal)
     return devicePartsOf(held.flatMap(({ fittings }) => (fittings === undefined ? [] : [fittings])), cdiNames)
@@ -203,9 +203,9 @@ export class Devices {
   /** The Pod's status with what its devices add to it. */
   reported(pod: Pod, status: PodStatus): PodStatus {
     const { uid } = identityOf(pod)
-    const hasClaims = this.#deps.claims?.holders().includes(uid) === true
+    const hasClaims = this.#deps.claims.holders().includes(uid)
     if (!hasClaims && this.#record.of(uid).length === 0) return status
-    const healthOf = (container: Container): readonly ResourceStatus[] => [...this.#healthOf(uid, container), ...this.#deps.claims?.healthOf(pod, container) ?? []]
+    const healthOf = (container: Container): readonly ResourceStatus[] => [...this.#healthOf(uid, container), ...this.#deps.claims.healthOf(pod, container)]
     return withDeviceStatus(pod, status, { healthOf, hasClaims })
   }
 
@@ -217,18 +217,18 @@ export class Devices {
   /** Nothing of the Pod runs any more. Rejects, and tells the Pod why, while a driver has not let go of one of its claims. */
   async release(pod: Pod): Promise<void> {
     if (this.#record.free(identityOf(pod).uid)) this.#saveSoon()
-    await this.#deps.claims?.free(pod)
+    await this.#deps.claims.free(pod)
   }
 
   /** The same for a Pod that the API has no more. Nobody waits for a driver: while it has not let go, the Pod stays among the holders. */
   free(podUid: string): void {
     if (this.#record.free(podUid)) this.#saveSoon()
-    void this.#deps.claims?.abandon(podUid)
+    void this.#deps.claims.abandon(podUid)
   }
 
   /** What a container has of its Pod's claims. */
   claimedBy(pod: Pod, container: Container): ReturnType<ClaimedDevices['usesOf']> {
-    return this.#deps.claims?.usesOf(pod, container) ?? []
+    return this.#deps.claims.usesOf(pod, container)
   }
 
   /** What is not on disk now comes there with the next change: until then the record says that more is in use than there is. */

@@ -10,6 +10,7 @@ import { formatQuantity } from '../../objects/quantity.ts'
 import { Availability, type Holdings, isShareable } from './availability.ts'
 import { alternativesOf, concerns, type Offer, offerFor, requestsOf } from './candidates.ts'
 import type { Effort } from './effort.ts'
+import { podDevicesMost } from './limits.ts'
 import { type Pool, type Pools, reaches } from './pools.ts'
 import { type Choice, type Demand, Search } from './search.ts'
 import type { SelectorCache } from './selector-cache.ts'
@@ -27,16 +28,21 @@ export type Outcome = { readonly choices: readonly (readonly Choice[])[] } | { r
 
 const timedOut = { reason: 'timed out trying to allocate devices' }
 
+/** The fewest devices that would meet the claims. */
+function leastOf(claims: readonly ResourceClaim[]): number {
+  const counts = claims.flatMap(requestsOf).map((request) => Math.min(...alternativesOf(request).map(({ wanted }) => wanted.count ?? 1)))
+  return counts.reduce((sum, count) => sum + count, 0)
+}
+
 /** What speaks against a claim before any device is looked at. */
 function objection(claim: ResourceClaim, pools: readonly Pool[]): string | undefined {
   const name = `claim ${claim.metadata.namespace}/${claim.metadata.name}`
-  const requests = requestsOf(claim).map(alternativesOf)
   const unclear = pools.find(({ problem }) => problem !== undefined)
-  const forAll = requests.flat().find(({ wanted }) => wanted.allocationMode === 'All')
+  const forAll = requestsOf(claim).flatMap(alternativesOf).find(({ wanted }) => wanted.allocationMode === 'All')
   if (unclear !== undefined && forAll !== undefined) {
     return `${name}, request ${forAll.name}: asks for all devices, but resource pool ${unclear.id} ${unclear.problem}`
   }
-  const least = requests.reduce((sum, alternatives) => sum + Math.min(...alternatives.map(({ wanted }) => wanted.count ?? 1)), 0)
+  const least = leastOf([claim])
   return least > claimDevicesMost ? `${name}: number of requested devices ${least} exceeds the claim limit of ${claimDevicesMost}` : undefined
 }
 
@@ -46,6 +52,7 @@ export function allocate(claims: readonly ResourceClaim[], node: Node, inventory
   const pools = inventory.pools.on(node)
   const objected = claims.map((claim) => objection(claim, pools)).find((reason) => reason !== undefined)
   if (objected !== undefined) return { reason: objected }
+  if (leastOf(claims) > podDevicesMost) return { reason: `cannot allocate all claims: a pod can get at most ${podDevicesMost} devices` }
   const usable = pools.filter(({ problem }) => problem === undefined)
   const availability = new Availability(usable, inventory.holdings)
   const devices = usable.flatMap((pool) => pool.devices).filter(({ place }) => reaches(place, node))

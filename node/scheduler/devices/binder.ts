@@ -151,32 +151,32 @@ export class DeviceBinder {
 
   /** The Pod's status leads its kubelet to the claim for its extended resources. What an earlier attempt has written there goes. */
   async #tellExtended(pod: Pod, status: NonNullable<Pod['status']>['extendedResourceClaimStatus']): Promise<void> {
-    if (status === undefined && pod.status?.extendedResourceClaimStatus === undefined) return
-    const { name = '', namespace, uid } = pod.metadata
-    const patch = { metadata: { uid }, status: { extendedResourceClaimStatus: status ?? null } }
-    await this.#deps.client.resource(pods).patch(name, namespace, patch, { subresource: 'status' })
+    if (status !== undefined || pod.status?.extendedResourceClaimStatus !== undefined) await this.#patchStatus(pod, { extendedResourceClaimStatus: status ?? null })
+  }
+
+  async #patchStatus({ metadata: { name = '', namespace, uid } }: Pod, status: object): Promise<void> {
+    await this.#deps.client.resource(pods).patch(name, namespace, { metadata: { uid }, status }, { subresource: 'status' })
   }
 
   /** Resolves when the binding conditions of all devices hold. */
   async #awaitDrivers(pod: Pod, node: Node, claims: readonly ResourceClaim[]): Promise<void> {
-    const startMs = this.#deps.clock.wallMs()
-    let untilMs = this.#waitsUntil(pod, claims, startMs)
-    if (untilMs === undefined) return
+    if (this.#waitsUntil(pod, claims) === undefined) return
     const message = `waiting for binding conditions for device on node ${node.metadata.name}`
     this.#deps.events.event(referenceTo(pods, pod), 'Normal', 'BindingConditionsPending', message)
-    while (untilMs !== undefined) {
+    // Autoscalers of Nodes, and the next scheduler, see by it where the Pod will go.
+    await this.#patchStatus(pod, { nominatedNodeName: node.metadata.name })
+    for (let untilMs = this.#waitsUntil(pod, claims); untilMs !== undefined; untilMs = this.#waitsUntil(pod, claims)) {
       await this.#nextChange(untilMs - this.#deps.clock.wallMs())
-      untilMs = this.#waitsUntil(pod, claims, this.#deps.clock.wallMs())
     }
   }
 
   /** Until when the Pod waits at most; undefined if it need not. Throws devicesNotBound. */
-  #waitsUntil(pod: Pod, claims: readonly ResourceClaim[], nowMs: number): number | undefined {
+  #waitsUntil(pod: Pod, claims: readonly ResourceClaim[]): number | undefined {
     if (this.#deps.signal.aborted) throw devicesNotBound.make({ reason: 'the scheduler stops' })
     const deadlines = claims.flatMap((claim) => {
       const now = this.#claims.cache.get(keyOf(claim))
       if (now === undefined || !isReservedFor(now, pod)) throw devicesNotBound.make({ reason: `claim ${keyOf(claim)} is not reserved for the pod any more` })
-      const readiness = readinessOf(now, nowMs)
+      const readiness = readinessOf(now, this.#deps.clock.wallMs())
       if (readiness.kind === 'failed') throw devicesNotBound.make({ reason: readiness.reason })
       return readiness.kind === 'waiting' ? [readiness.untilMs] : []
     })

@@ -99,6 +99,7 @@ export function offerFor(claim: ResourceClaim, alternative: Alternative, stock: 
   const candidates: Candidate[] = []
   let selected = 0
   for (const device of stock.devices) {
+    stock.effort.spend(1)
     if (stock.effort.isOver) break
     const consumed = consumptionOf(wanted.capacity, device.spec)
     if (consumed === undefined) continue

@@ -1,5 +1,5 @@
 // Counts the work of a search for devices, which may grow exponentially with the claims: one Pod must not hold up the scheduler.
-import { attemptStepsMost, nodeStepsLeast, nodeStepsMost } from './limits.ts'
+import { attemptStepsMost, nodeShareOfSteps, nodeStepsMost } from './limits.ts'
 
 /** The steps that one attempt to place a Pod may take. */
 export class Effort {
@@ -8,7 +8,7 @@ export class Effort {
 
   /** The search goes on to another Node. */
   nextNode(): void {
-    this.#leftOfNode = Math.max(nodeStepsLeast, Math.min(nodeStepsMost, this.#leftOfAttempt))
+    this.#leftOfNode = Math.min(nodeStepsMost, this.#leftOfAttempt * nodeShareOfSteps)
   }
 
   spend(steps: number): void {

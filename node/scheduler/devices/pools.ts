@@ -1,6 +1,7 @@
 // The devices of the cluster as the allocator wants them: read from the slices of each pool's newest generation, and found by Node. A pool
 // whose slices are not all there, or contradict each other, gives no device. Pure. Source: Kubernetes API reference, ResourceSlice v1.
 import { deviceId } from '../../objects/devices/claims.ts'
+import { currentSlices, poolIdOf } from '../../objects/devices/slices.ts'
 import type { Node } from '../../objects/generated/core-v1.ts'
 import type { Device, ResourceSlice, ResourceSliceSpec } from '../../objects/generated/resource-v1.ts'
 import { meetsNodeSelector } from '../../objects/pods/node-match.ts'
@@ -39,7 +40,6 @@ export function reaches({ nodeName, nodeSelector, allNodes }: Place, node: Node)
   return allNodes === true || (nodeSelector !== undefined && meetsNodeSelector(nodeSelector, node))
 }
 
-const poolIdOf = ({ spec }: ResourceSlice): string => `${spec.driver}/${spec.pool.name}`
 const inOrder = (one = '', other = ''): number => (one < other ? -1 : Number(one > other))
 
 type Counters = { readonly [name: string]: { readonly value: string } }
@@ -74,14 +74,8 @@ function contradiction(devices: readonly PoolDevice[], setNames: readonly string
   return greedy === undefined ? undefined : `its device ${greedy.spec.name} consumes a counter that it does not have`
 }
 
-/** The slices of a pool that count: those of its newest generation, by their names. */
-function currentSlices(slices: readonly ResourceSlice[]): readonly ResourceSlice[] {
-  const generation = slices.reduce((newest, { spec }) => Math.max(newest, spec.pool.generation), 0)
-  return slices.filter(({ spec }) => spec.pool.generation === generation).sort((one, other) => inOrder(one.metadata.name, other.metadata.name))
-}
-
 function poolOf(id: string, all: readonly ResourceSlice[]): Pool {
-  const slices = currentSlices(all)
+  const slices = currentSlices(all).toSorted((one, other) => inOrder(one.metadata.name, other.metadata.name))
   const devices = slices.flatMap(devicesOf)
   const sets = slices.flatMap(({ spec }) => spec.sharedCounters ?? [])
   const counters = new Map(sets.flatMap((set) => countersOf(id, set.name, set.counters)))

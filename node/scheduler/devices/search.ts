@@ -4,6 +4,7 @@ import { claimDevicesMost } from '../../objects/devices/limits.ts'
 import { type Availability, isShareable } from './availability.ts'
 import type { Candidate, Offer } from './candidates.ts'
 import type { Effort } from './effort.ts'
+import { podDevicesMost } from './limits.ts'
 import type { PoolDevice } from './pools.ts'
 
 /** A request of one of the Pod's claims. */
@@ -80,7 +81,8 @@ export class Search {
   #meet(at: number): boolean {
     const demand = this.#demands[at]
     if (demand === undefined) return true
-    const room = claimDevicesMost - this.#choices.filter(({ claim }) => claim === demand.claim).length
+    const ofClaim = this.#choices.filter(({ claim }) => claim === demand.claim).length
+    const room = Math.min(claimDevicesMost - ofClaim, podDevicesMost - this.#choices.length)
     return demand.offers.some((offer) => offer.count <= room && !this.#isEnded && this.#choose(at, demand.claim, offer, 0, offer.count))
   }
 

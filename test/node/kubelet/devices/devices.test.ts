@@ -2,6 +2,7 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import type { ContainerConfig } from '../../../../node/kubelet/runtime/types.ts'
 import type { Container, Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
 import { seededRandom } from '../../../../protocol/base/random.ts'
@@ -102,6 +103,17 @@ describe('kubelet / devices', () => {
     await has('1 0')
     bench.clock.advance(300_000)
     await has('0 0')
+  })
+
+  it('tells a Pod the health of its devices', async () => {
+    await bench.create('a', one)
+    const is = (health: string): Promise<unknown> => bench.until(health, 'a', (pod) =>
+      isDeepStrictEqual(pod?.status?.containerStatuses?.[0]?.allocatedResourcesStatus, [{ name: gpu, resources: [{ resourceID: 'g0', health }] }]))
+    await is('Healthy')
+    plugin.set([{ ID: 'g0', health: 'Unhealthy' }, { ID: 'g1' }])
+    await is('Unhealthy')
+    await plugin.stop()
+    await is('Unknown')
   })
 
   it('knows after a restart who has what, and gives nothing twice', async () => {

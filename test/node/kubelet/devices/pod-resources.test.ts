@@ -11,7 +11,7 @@ import { named } from '../../../support/pod-fixtures.ts'
 const proto = (name: string): ReturnType<typeof readDefinitions> => readDefinitions(new URL(`../../../../node/kubelet/devices/${name}.proto`, import.meta.url))
 
 describe('kubelet / devices / pod resources', () => {
-  it('names the devices of each container, those that are healthy, and one Pod alone', async () => {
+  it('names the devices of each container of Pods that have not ended, those that are healthy, and one Pod alone', async () => {
     const bench = new KubeletBench()
     await bench.start()
     const plugin = await TestDevicePlugin.start(join(bench.folder, 'data/device-plugins'), 'example.com/gpu', [])
@@ -24,6 +24,10 @@ describe('kubelet / devices / pod resources', () => {
         bench.clock.advance(20)
         return (await bench.node())?.status?.allocatable?.['example.com/gpu'] === '2'
       })
+      await bench.create('ended', { restartPolicy: 'Never' })
+      await bench.ready('ended')
+      bench.runtime.endContainer('main', 0)
+      await bench.until('the end', 'ended', (pod) => pod?.status?.phase === 'Succeeded')
       await bench.create('plain')
       await bench.ready('plain')
       await bench.create('with', { initContainers: [], containers: [named('main', { resources: { limits: { 'example.com/gpu': '1' } } }), named('beside')] })

@@ -167,6 +167,13 @@ describe('scheduler / devices / allocator', () => {
     equal(machineOf(different).take(hard), 'timed out trying to allocate devices')
   })
 
+  it('gives a Pod as many devices as it may have, and says so of more', () => {
+    const singles = claim(...Array.from({ length: 32 }, (_, at) => request(`r${at}`)))
+    const take = (claims: number): string => machineOf([{ name: 'any', allowMultipleAllocations: true }]).take(...Array.from({ length: claims }, () => singles))
+    equal(take(16).split(' ').length, 512)
+    match(take(1_000), /at most 512 devices/)
+  })
+
   it('finds a solution whenever trying every assignment finds one', () => {
     const random = seededRandom(43)
     let solved = 0
