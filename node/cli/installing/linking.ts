@@ -96,8 +96,7 @@ const places = (project: string): Plugin => ({
 })
 
 /** Which line of which source each line of a linked file is; `numberOf` numbers the sources. */
-function linesOf(text: string, payload: SourceMapPayload, numberOf: (source: string) => number): Buffer {
-  const map = new SourceMap(payload)
+function linesOf(text: string, map: SourceMap, numberOf: (source: string) => number): Buffer {
   const lines = text.split('\n')
   const table = Buffer.alloc(lines.length * lineBytes, 0xff)
   for (const [i, line] of lines.entries()) {
@@ -154,6 +153,23 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
  */
 const plain = (text: string): string => text.replaceAll(/^\s*(?:\*|\/[*/]).*$/gm, (comment) => comment.replaceAll(/[^\0-\x7f]/g, '?'))
 
+/**
+ * Without indentation, a seventh of the text, all of which stays in a daemon's memory. A line loses it only if the source map has moved on
+ * at its first letter: any other may lie inside a text.
+ */
+function unindented(text: string, map: SourceMap): string {
+  const originOf = (line: number, column: number): string => {
+    const entry = map.findEntry(line, column)
+    return 'originalLine' in entry ? `${entry.originalLine}:${entry.originalColumn}` : ''
+  }
+  const lines = text.split('\n').map((line, at) => {
+    const column = line.search(/\S|$/)
+    const isCode = column > 0 && originOf(at, column) !== originOf(at - 1, Infinity)
+    return isCode ? line.slice(column) : line
+  })
+  return lines.join('\n')
+}
+
 /** Fills the folder `fresh` and gives it its name, which is answered. */
 function write(project: string, fresh: string, results: readonly Linked[]): string {
   const top = join(project, linkedFolder)
@@ -170,9 +186,9 @@ function write(project: string, fresh: string, results: readonly Linked[]): stri
   }
   for (const [name, text] of texts) {
     if (name.endsWith('.map')) continue
-    writeFileSync(join(fresh, name), plain(text))
-    if (name.endsWith('.cjs')) continue
-    writeFileSync(join(fresh, `${name}.lines`), linesOf(text, JSON.parse(texts.get(`${name}.map`) ?? '{}') as SourceMapPayload, numberOf))
+    const map = name.endsWith('.cjs') ? undefined : new SourceMap(JSON.parse(texts.get(`${name}.map`) ?? '{}') as SourceMapPayload)
+    writeFileSync(join(fresh, name), plain(map === undefined ? text : unindented(text, map)))
+    if (map !== undefined) writeFileSync(join(fresh, `${name}.lines`), linesOf(text, map, numberOf))
   }
   writeFileSync(join(fresh, sourceNames), JSON.stringify(sources))
   writeFileSync(join(fresh, 'package.json'), '{"type":"module"}')

@@ -67,6 +67,13 @@ describe('cli / installing / linking', () => {
     }
   })
 
+  it('leaves out indentation, but not that inside a text', async () => {
+    put('node/start.ts', 'function show(word: string): void {\n  console.log(`a\n  b\n  ${word}\n  `.length)\n}\nshow("c")\n')
+    equal(await linkProgram(project), true)
+    deepEqual(run(project, 'daemon'), ['12'])
+    match(readFileSync(join(project, linkedFolder, linkedProgram(project)?.folder ?? '', 'daemon.js'), 'utf8'), /^console\.log/m)
+  })
+
   it('loads packages late, of either kind', async () => {
     put('node_modules/older/package.json', '{"main":"index.js"}')
     put('node_modules/older/index.js', "exports.name = 'older'")
