@@ -140,11 +140,15 @@ function event(type: string, object: Uint8Array): Uint8Array {
 
 function bookmark(definition: ResourceDefinition, frame: WatchFrame & { kind: 'bookmark' }, form: Representation): JsonObject {
   const metadata: JsonObject = {
-    resourceVersion: String(frame.revision), creationTimestamp: null,
+    resourceVersion: String(frame.revision),
     ...(frame.initialEnd ? { annotations: { 'k8s.io/initial-events-end': 'true' } } : {}),
   }
   if (form.as === 'PartialObjectMetadata' || form.as === 'PartialObjectMetadataList') return { kind: 'PartialObjectMetadata', apiVersion: `meta.k8s.io/${form.version}`, metadata }
-  if (form.as === 'Table') return { kind: 'Table', apiVersion: `meta.k8s.io/${form.version}`, metadata, columnDefinitions: [], rows: [] }
+  if (form.as === 'Table') {
+    // A Table has no annotations of its own, so a row without cells says where the initial events end.
+    const rows = frame.initialEnd ? [{ cells: [], object: partial({ metadata }, form.version) }] : []
+    return { kind: 'Table', apiVersion: `meta.k8s.io/${form.version}`, metadata: { resourceVersion: String(frame.revision) }, columnDefinitions: [], rows }
+  }
   return { kind: definition.kind, apiVersion: apiVersionOf(definition), metadata }
 }
 

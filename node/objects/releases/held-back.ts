@@ -34,7 +34,7 @@ function verdictOn(change: FieldChange, value: Json, release: Release, isPod: bo
   const isLater = (needed: Release | undefined): needed is Release => needed !== undefined && !speaks({ release }, needed)
   for (const [newValue, needed] of change.newValues ?? []) {
     const isUsed = [value].flat().includes(newValue)
-    if (isUsed && isLater(needed)) return { action: 'refuse', why: `${JSON.stringify(newValue)} ${tooNew(needed, release)}` }
+    if (isUsed && isLater(needed)) return { action: 'refuse', why: `has the value ${JSON.stringify(newValue)}, which ${tooNew(needed, release)}` }
   }
   const needed = change.since ?? change.worksSince
   if (!isLater(needed)) return undefined
@@ -78,7 +78,7 @@ export function storable(definition: string, written: JsonObject, old: JsonObjec
     if (verdict === undefined) return value
     const field = pathOf(visited)
     const action = wasStored(change, value, verdict) ? 'warn' : verdict.action
-    if (action === 'refuse') refusals.push({ field, why: verdict.why })
+    if (action === 'refuse') refusals.push({ field, why: `it ${verdict.why}` })
     else warnings.push(`${field} ${action === 'drop' ? 'was dropped' : 'has no effect'}: it ${verdict.why}`)
     return action === 'drop' ? undefined : value
   }
