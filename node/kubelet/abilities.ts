@@ -32,7 +32,7 @@ function whyNoUserNamespaces(platform: Platform, handler: string): string | unde
   return `${runner} does not offer them. Install containerd 2.0 or later, with runc 1.2 or later.`
 }
 
-/** Runtimes do not tell whether they mount images: these are the first versions that do, and know `subPath`. */
+/** Runtimes do not tell whether they mount images: these are the first versions with which that works, `subPath` included. */
 function mountsImages({ runtime: { name, version } }: Platform): boolean {
   return (name === 'containerd' && isAtLeast(version, 2, 1)) || (name === 'cri-o' && isAtLeast(version, 1, 33))
 }

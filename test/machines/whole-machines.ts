@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { buildImage, busyboxRecipe } from '../../node/cli/machines/images.ts'
+import { buildImage, busyboxRecipe, type ImageRecipe } from '../../node/cli/machines/images.ts'
 import { kubectlPath } from '../support/kubectl.ts'
 
 const project = join(import.meta.dirname, '../..')
@@ -28,13 +28,21 @@ export class WholeMachines {
     must(script, ['start', ...names])
   }
 
-  /** Starts a machine on whose disk Shoal was installed beforehand, as in an image for many machines, with the image `busybox`. */
-  async startInstalled(name: string): Promise<void> {
+  /** Starts a machine on whose disk Shoal was installed beforehand, as in an image for many machines, with these images. */
+  async startInstalled(name: string, recipes: readonly ImageRecipe[] = [busyboxRecipe]): Promise<void> {
     must(script, ['image'])
-    const busybox = join(this.#folder, 'busybox.tar')
-    await buildImage(busyboxRecipe, busybox, join(project, '.cache/packages'))
-    must(script, ['installed', name, busybox])
+    const archives = new Map(recipes.map((recipe, index) => [recipe, join(this.#folder, `image-${index}.tar`)]))
+    for (const [recipe, archive] of archives) await buildImage(recipe, archive, join(project, '.cache/packages'))
+    must(script, ['installed', name, ...archives.values()])
     must(script, ['start', name])
+  }
+
+  /** Puts the programs of packages of a later release of Debian on the second disk of machines that start after this, in its folder `bin`. */
+  offerPackages(release: string, ...packages: readonly string[]): void {
+    const folders = packages.map((each) => join(must(join(project, 'test/later-package.sh'), [release, each]).trim(), 'usr'))
+    const archive = join(this.#folder, 'packages.tar.gz')
+    must('tar', ['-I', 'gzip -1', '-chf', archive, ...folders.flatMap((folder) => ['-C', folder, 'bin'])])
+    must(script, ['bundle', archive])
   }
 
   stop(): void {

@@ -53,7 +53,11 @@ const network = (folder: string): string => JSON.stringify({
   }],
 })
 
-const init = (folder: string): string => `mount --make-rslave /
+/** Nothing that is mounted inside is seen outside, unless `sharesMounts` says so of the containerd's own folder. */
+const separation = (folder: string, sharesMounts: boolean): string =>
+  (sharesMounts ? `findmnt -rno TARGET | grep -vx ${folder} | xargs -n 1 mount --make-slave` : 'mount --make-rslave /')
+
+const init = (folder: string, sharesMounts: boolean): string => `${separation(folder, sharesMounts)}
 mount -t proc proc /proc
 mount -t tmpfs tmpfs /run && mkdir -p /run/netns /run/lock
 mkdir -p ${folder}/varlib; mount --bind ${folder}/varlib /var/lib
@@ -70,8 +74,11 @@ function childOf(pid: number): number | undefined {
   return children === undefined || children === '' ? undefined : Number(children)
 }
 
-/** Starts a containerd with the given images. Needs root, be it that of a user namespace. `adapt` changes the text of its configuration. */
-export async function startContainerd(images: readonly (keyof typeof recipes)[], adapt = (text: string): string => text): Promise<TestContainerd> {
+/**
+ * Starts a containerd with the given images. Needs root, be it that of a user namespace. `adapt` changes the text of its configuration.
+ * With `sharesMounts` the kubelet sees what it mounts, as on a real machine.
+ */
+export async function startContainerd(images: readonly (keyof typeof recipes)[], adapt = (text: string): string => text, sharesMounts = false): Promise<TestContainerd> {
   const rootless = !isRoot()
   const folder = mkdtempSync(join(tmpdir(), 'shoal-cd-'))
   chmodSync(folder, 0o755)
@@ -81,7 +88,7 @@ export async function startContainerd(images: readonly (keyof typeof recipes)[],
   execFileSync('mount', ['--make-shared', folder])
   writeFileSync(join(folder, 'config.toml'), adapt(configuration(folder, rootless)))
   writeFileSync(join(folder, 'cni/10-shoal.conflist'), network(folder))
-  writeFileSync(join(folder, 'init.sh'), init(folder))
+  writeFileSync(join(folder, 'init.sh'), init(folder, sharesMounts))
   const launcher = spawn('unshare', ['--mount', '--propagation', 'unchanged', '--pid', '--net', '--uts', '--ipc', '--fork', '--kill-child', 'bash', join(folder, 'init.sh')], { stdio: 'ignore' })
   const launcherPid = launcher.pid
   if (launcherPid === undefined) throw new Error('unshare did not start')

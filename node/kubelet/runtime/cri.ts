@@ -6,6 +6,7 @@ import { criCallTimeoutMs } from '../limits.ts'
 import { readDefinitions, RpcClient } from '../rpc.ts'
 import type { Call, CallRecorder } from '../rpc.ts'
 import { bytesOfText } from './byte-text.ts'
+import { withImageParts } from './image-parts.ts'
 import { mountedImagesAnnotation } from './types.ts'
 import type { CgroupDriver, ContainerConfig, ContainerCount, Labels, ProcessUser, Runtime, RuntimeContainer, RuntimeContainerStatus, RuntimeHandler, RuntimeImage, Sandbox } from './types.ts'
 
@@ -209,8 +210,11 @@ function containerCalls(call: Call): Pick<Runtime, 'listContainers' | 'usedImage
       }
       return full
     },
-    createContainer: async (sandboxId, config, sandbox) =>
-      (await call<{ containerId: string }>('CreateContainer', { podSandboxId: sandboxId, config: owned(withBytes(config)), sandboxConfig: owned(sandbox) })).containerId,
+    createContainer: async (podSandboxId, config, sandbox) => {
+      const create = async (made: ContainerConfig): Promise<string> =>
+        (await call<{ containerId: string }>('CreateContainer', { podSandboxId, config: owned(withBytes(made)), sandboxConfig: owned(sandbox) })).containerId
+      return create(await withImageParts(call, config, create))
+    },
     startContainer: async (id) => {
       await call('StartContainer', { id })
     },
