@@ -42,12 +42,25 @@ export interface Round {
   readonly cause?: { readonly target: NamedContainer; readonly ended: RuntimeContainerStatus }
 }
 
+/** Whether the Pod had come to its end by itself before this moment. `ends` are those of one round, newest first. */
+function hadEnded(pod: Pod, ends: readonly RuntimeContainerStatus[], atMs: number): boolean {
+  const exitCodeOf = (target: NamedContainer): number | undefined => {
+    const ended = ends.find(({ name }) => name === target.container.name)
+    return ended === undefined || ended.finishedMs >= atMs || restartsAfter(pod, target, ended.exitCode) ? undefined : ended.exitCode
+  }
+  const ofKind = (wanted: NamedContainer['kind']): readonly (number | undefined)[] => containersOf(pod).filter(({ kind }) => kind === wanted).map(exitCodeOf)
+  return ofKind('init').some((exitCode) => (exitCode ?? 0) !== 0) || !ofKind('app').includes(undefined)
+}
+
 /** The round that the Pod is in, or about to begin. */
 export function currentRound({ pod, containers }: Pick<PodView, 'pod' | 'containers'>): Round {
   const number = Math.max(0, ...containers.map(({ annotations }) => roundOf(annotations)))
+  const ends = containers.filter(({ state, annotations }) => state === 'exited' && roundOf(annotations) === number)
   for (const target of containersOf(pod)) {
-    const ended = containers.find(({ name, state, annotations }) => name === target.container.name && state === 'exited' && roundOf(annotations) === number)
+    const ended = ends.find(({ name }) => name === target.container.name)
     if (ended === undefined || actionFor(target.container, ended.exitCode) !== 'RestartAllContainers') continue
+    // Sidecars are stopped when their Pod is done, and that calls for nothing.
+    if (target.kind === 'sidecar' && hadEnded(pod, ends, ended.finishedMs)) continue
     return { number: number + 1, cause: { target, ended } }
   }
   return { number }

@@ -1,6 +1,7 @@
 // The Node object and its lease, kept on the fake API in manual time.
 import { deepEqual, equal } from 'node:assert/strict'
 import { untilRenewalMs } from '../../../../node/kubelet/node/agent.ts'
+import type { Node } from '../../../../node/objects/generated/core-v1.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { KubeletBench } from '../../../support/kubelet-bench.ts'
 
@@ -56,6 +57,21 @@ describe('kubelet / node / agent', () => {
       return await lease() !== before
     })
     deepEqual(bench.api.writes.filter((each) => each.includes('nodes/n1')).length <= 2, true)
+  })
+  it('offers fields that an API of an older release drops only now and then, until they stay', async () => {
+    await eventually('ready', async () => await ready() === 'True')
+    const send = bench.api.send.bind(bench.api)
+    const offeredMs: number[] = []
+    bench.api.send = (request) => {
+      if (request.path !== '/api/v1/nodes/n1/status' || offeredMs.push(bench.clock.wallMs()) > 2) return send(request)
+      return send({ method: 'GET', path: '/api/v1/nodes/n1' })
+    }
+    bench.api.change('/api/v1/nodes/n1', (node: Node) => ({ ...node, status: { ...node.status, declaredFeatures: undefined } }))
+    await eventually('its features', async () => {
+      bench.clock.advance(2_000)
+      return (await bench.node())?.status?.declaredFeatures
+    })
+    equal((offeredMs[1] ?? 0) - (offeredMs[0] ?? 0) >= 20_000, true)
   })
   it('renews its lease at whole minutes, as all others do, and not twice if a timer rings early', () => {
     deepEqual([60_050, 95_000, 119_999].map((wallMs) => wallMs + untilRenewalMs(wallMs)), [120_000, 120_000, 180_000])

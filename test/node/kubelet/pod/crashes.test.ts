@@ -43,6 +43,15 @@ describe('kubelet / pod / crashes', () => {
     await backsOff()
   })
 
+  it('waits no longer than its machine allows', async () => {
+    await bench.stop()
+    bench = new KubeletBench({ maxRestartDelaySeconds: 2 })
+    await bench.start()
+    bench.runtime.failures.set('startContainer', noProgram)
+    await bench.create('web')
+    await bench.until('the wait', 'web', (pod) => first(pod)?.state?.waiting?.message?.startsWith('back-off 2s ') === true, 100)
+  })
+
   it('one that may not start again has ended, though its Pod goes on', async () => {
     const start = bench.runtime.startContainer.bind(bench.runtime)
     bench.runtime.failures.set('startContainer', noProgram)

@@ -81,6 +81,16 @@ describe('kubelet / pod / restart rules / in the kubelet', () => {
     await phase('Succeeded')
   })
 
+  it('a sidecar calls for that when it ends by itself, and not when it is stopped because its Pod is done', async () => {
+    await bench.create('web', { restartPolicy: 'Never', initContainers: [named('side', { ...rule('RestartAllContainers', 'In', 0), restartPolicy: 'Always' })] })
+    await runs('main', 0)
+    bench.runtime.endContainer('side', 0)
+    await runs('main', 1)
+    bench.runtime.endContainer('main', 0)
+    await phase('Succeeded')
+    equal(status(await bench.pod('web'), 'side')?.restartCount, 1)
+  })
+
   it('goes on with that in a new daemon, and backs off if it comes again', async () => {
     await runAll()
     await bench.restart(async () => bench.runtime.endContainer('main', 42))

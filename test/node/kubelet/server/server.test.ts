@@ -142,6 +142,16 @@ describe('kubelet / server', () => {
   it('keeps a connection for a scraper that comes every minute', async () => {
     equal(await keptFor({ host: '127.0.0.1', port: server.port(), path: '/metrics', ...certificates.admin }), 'timeout=90')
   })
+  it('takes a new authority without a restart, and the old one no more', async () => {
+    const next = await testCertificates()
+    server.renew(next.server)
+    try {
+      equal(await ask('/healthz', next.admin), '200 ok')
+      equal(await ask('/healthz', { ...certificates.admin, ca: next.ca }), '401 Unauthorized')
+    } finally {
+      server.renew(certificates.server)
+    }
+  })
   it('trusts no certificate more because its session goes on', async () => {
     const stranger = await testCertificates()
     for (const client of [{ ...stranger.admin, ca: certificates.ca }, { ca: certificates.ca }]) {
