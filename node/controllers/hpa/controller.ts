@@ -156,8 +156,11 @@ class HpaController implements Controller {
 
   async #writeStatus(hpa: HorizontalPodAutoscaler, found: HorizontalPodAutoscalerStatus): Promise<void> {
     const status = { ...found, observedGeneration: hpa.metadata.generation }
-    // The API shows no metrics as null.
-    const comparable = (one: HorizontalPodAutoscalerStatus | undefined): object => ({ ...one, currentMetrics: one?.currentMetrics ?? [] })
+    // The API shows no metrics as null, and those that have all failed say no more than that.
+    const comparable = (one: HorizontalPodAutoscalerStatus | undefined): object => {
+      const metrics = one?.currentMetrics ?? []
+      return { ...one, currentMetrics: metrics.some(({ type }) => type !== '') ? metrics : [] }
+    }
     if (sameJson(comparable(status), comparable(hpa.status))) return
     this.#hpas.assume(await this.#deps.client.resource(hpaType).updateStatus({ ...hpa, status }))
   }

@@ -69,7 +69,8 @@ function wantedReplicas(input: PlanInput, conditions: Conditions): Wanted {
   const results = specs.map((spec) => computeMetric(world, spec))
   const good = results.filter((result) => result.ok)
   const bad = results.filter((result) => !result.ok)
-  const metrics = good.map((result) => result.status)
+  // Readers find the status of a metric by its place, so one that failed has an empty one.
+  const metrics = results.map((result) => (result.ok ? result.status : { type: '' }))
   const best = good.reduce<typeof good[number] | undefined>((most, result) => (most === undefined || result.replicas > most.replicas ? result : most), undefined)
   const [first] = bad
   const warnings: Reason[] = bad.map(({ reason, message }) => ({ reason, message }))

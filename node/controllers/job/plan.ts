@@ -65,8 +65,9 @@ export function planJob(view: JobView): JobPlan {
   const news = (status.conditions ?? []).filter((one) => !before.some((old) => old.type === one.type && old.status === one.status))
   const waits = [waitMs, ...[...trouble].filter(([index]) => !progress.failedIndexes.has(index)).map(([, one]) => one.waitMs)].filter((ms) => ms > 0)
   const wanting = !isHeld && wantedActive(job, progress) > progress.active.length ? soonest(...waits) : undefined
-  // What the Job ends counts as failed only if the Job fails. Otherwise it loses its finalizer before it is deleted.
-  const uncounted = outcome?.type === 'FailureTarget' ? [] : surplus.filter(isTracked)
+  // What ends by the Job, or with it, counts as failed only if the Job fails. Otherwise it loses its finalizer before it is deleted.
+  const ended = isEnding ? progress.active : surplus
+  const uncounted = outcome?.type === 'FailureTarget' ? [] : ended.filter(isTracked)
   // A deadline that is over would ask for the next run at once, again and again, while the Pods take their time to end.
   const deadline = outcome === undefined ? deadlineInMs(view) : undefined
   const release = [...released(job, pods, status).filter((pod) => !progress.kept.has(pod)), ...uncounted]

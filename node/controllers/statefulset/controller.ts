@@ -18,7 +18,7 @@ import { planRevision, surplusRevisions } from '../revisions.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
 import { ClaimKeeper } from './claim-keeper.ts'
 import { claimNames } from './claims.ts'
-import { ordinalOf, podOf, revisionOf } from './identity.ts'
+import { missingIdentity, ordinalOf, podOf, revisionOf } from './identity.ts'
 import { isWanted, planStatefulSet, type StatefulSetStep } from './plan.ts'
 
 /** The StatefulSet controller. */
@@ -84,6 +84,7 @@ class StatefulSetController implements Controller {
     await this.#report(set, plan.status)
     if (set.metadata.deletionTimestamp === undefined) await this.#keepClaims(set, pods)
     for (const step of plan.steps) await this.#carryOut(set, step)
+    if (set.metadata.deletionTimestamp === undefined) await this.#keepIdentities(set, pods)
     const used = new Set([plan.status.currentRevision, plan.status.updateRevision, ...pods.map(revisionOf)])
     await forgetRevisions(this.#deps.client, this.#revisions, surplusRevisions(set, revisions, (one) => used.has(one.metadata.name)))
     return { againAfterMs: plan.againAfterMs }
@@ -103,6 +104,16 @@ class StatefulSetController implements Controller {
       await this.#keeper.own(set, ordinal, isStaying ? undefined : pod)
       const isWaiting = pod.status?.phase === 'Pending' && (pod.spec?.nodeName ?? '') === '' && pod.metadata.deletionTimestamp === undefined
       if (isStaying && isWaiting) await this.#keeper.ensure(set, ordinal, pod.metadata.uid)
+    }
+  }
+
+  async #keepIdentities(set: StatefulSet, pods: readonly Pod[]): Promise<void> {
+    for (const pod of pods) {
+      const labels = missingIdentity(set, pod)
+      if (labels === undefined) continue
+      const { name = '', namespace, uid } = pod.metadata
+      this.#pods.assume(await this.#deps.client.resource(podType).patch(name, namespace, { metadata: { uid, labels } }))
+      this.#tell(set, 'Normal', 'SuccessfulUpdate', `update Pod ${name} in StatefulSet ${set.metadata.name} successful`)
     }
   }
 

@@ -19,6 +19,13 @@ export function ordinalOf(set: StatefulSet, pod: Pod): number | undefined {
 /** The revision that a Pod was made from. */
 export const revisionOf = (pod: Pod): string => pod.metadata.labels?.[revisionLabel] ?? ''
 
+/** The labels by which Services select a single Pod, if it has lost them or was adopted without them. */
+export function missingIdentity(set: StatefulSet, pod: Pod): { readonly [label: string]: string } | undefined {
+  const { name = '', labels, deletionTimestamp } = pod.metadata
+  if (deletionTimestamp !== undefined || labels?.[podNameLabel] === name) return undefined
+  return { [podNameLabel]: name, [podIndexLabel]: String(ordinalOf(set, pod)) }
+}
+
 /** The Pod of a number as it is sent to the API, from the template that the revision keeps. */
 export function podOf(set: StatefulSet, revision: ControllerRevision, ordinal: number): Pod {
   const template = templateOf(revision) ?? set.spec?.template

@@ -27,6 +27,10 @@ function input(current: number, use: string, spec: Partial<HorizontalPodAutoscal
 const shown = (plan: ReturnType<typeof planScale>): readonly string[] => plan.conditions.map((one) => `${one.type}=${one.status} ${one.reason}`)
 
 describe('controllers / hpa / plan', () => {
+  it('keeps the place of a metric that failed among the others', () => {
+    deepEqual(planScale(input(3, '120m', { metrics: [custom, cpu] })).metrics.map(({ type }) => type), ['', 'Resource'])
+  })
+
   it('has a tolerance for each direction', () => {
     const wish = (use: string, behavior: HorizontalPodAutoscalerSpec['behavior']): string => planScale(input(8, use, { maxReplicas: 20, behavior })).why
     const [above, below] = ['cpu resource utilization (percentage of request) above target', 'All metrics below target']

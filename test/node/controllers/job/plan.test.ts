@@ -72,6 +72,12 @@ describe('controllers / job / plan', () => {
     assert.equal(after.status.failedIndexes, '0')
   })
 
+  it('lets go of its Pods uncounted when it is deleted', () => {
+    const deleted = { ...job(), metadata: { ...job().metadata, deletionTimestamp: then } }
+    const running = pod('a', 'Running')
+    assert.deepEqual(planJob({ job: deleted, pods: [running], nowMs }).release, [running])
+  })
+
   it('has no start while it is suspended', () => {
     assert.equal(planJob({ job: job({ suspend: true }), pods: [], nowMs }).status.startTime, undefined)
   })
