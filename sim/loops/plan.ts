@@ -70,10 +70,12 @@ function bound(pod: StoredObject, binding: JsonObject, { now }: Fresh): StoredOb
   return { ...withoutVersion(pod), spec: { ...spec, nodeName: objectOf(binding['target'])['name'] }, status: { ...status, conditions } }
 }
 
-/** Status writes change the status only, others leave it alone; undefined when nothing changes. */
+/** Status writes change status and annotations only, others leave it alone; undefined when nothing changes. */
 function merged(place: Place, old: StoredObject, next: JsonObject): StoredObject | undefined {
   const hasDoor = withStatus.has(place.resource) && place.subresource !== 'finalize'
-  const result = place.subresource === 'status' ? { ...old, status: next['status'] } : hasDoor ? { ...next, status: old['status'] } : next
+  const { annotations } = objectOf(next['metadata'])
+  const annotated = annotations === undefined ? old.metadata : { ...old.metadata, annotations }
+  const result = place.subresource === 'status' ? { ...old, metadata: annotated, status: next['status'] } : hasDoor ? { ...next, status: old['status'] } : next
   const specChanged = place.subresource !== 'status' && JSON.stringify(result['spec']) !== JSON.stringify(old['spec'])
   const generation = Number(old.metadata['generation'] ?? 1) + (specChanged ? 1 : 0)
   const { resourceVersion: _, ...metadata } = objectOf(result['metadata'])
