@@ -1,0 +1,38 @@
+// The real side of the stories: kube-apiserver, kube-controller-manager and kube-scheduler on this machine's loopback.
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { httpTransport, type HttpTransportOptions } from '../../../node/client/http-transport.ts'
+import { condaProgram } from '../../support/conda.ts'
+import { gateFlags, startRealServer } from '../real-server.ts'
+import { Side } from './side.ts'
+
+const loopFlags = ['--kubeconfig', 'kubeconfig', '--secure-port', '0', '--leader-elect=false', '--kube-api-qps', '500', '--kube-api-burst', '500']
+
+const controllerFlags = [
+  // The Nodes of the stories send no heartbeats.
+  '--controllers', '*,-node-lifecycle-controller',
+  '--root-ca-file', 'ca.crt', '--service-account-private-key-file', 'tokens.key',
+]
+
+function connectionOf(kubeconfig: string): HttpTransportOptions {
+  const field = (name: string): string => new RegExp(`${name}: (\\S+)`).exec(kubeconfig)?.[1] ?? ''
+  const [ca = '', certificate = '', key = ''] = ['certificate-authority', 'client-certificate', 'client-key'].map((name) => atob(field(`${name}-data`)))
+  return { servers: [field('server')], ca, certificate, key }
+}
+
+/** The caller stops it. */
+export async function startRealSide(): Promise<Side> {
+  const plane = await startRealServer()
+  const start = (program: string, flags: readonly string[]): ChildProcess =>
+    spawn('setpriv', ['--pdeathsig', 'KILL', condaProgram(program), ...loopFlags, ...gateFlags, ...flags], { cwd: plane.folder, stdio: 'ignore' })
+  const loops = [start('kube-controller-manager', controllerFlags), start('kube-scheduler', [])]
+  const transport = httpTransport(connectionOf(readFileSync(plane.kubeconfig, 'utf8')))
+  const side = new Side(transport, async () => {
+    await Promise.all(loops.filter((loop) => loop.kill('SIGKILL')).map((loop) => once(loop, 'exit')))
+    await transport.close()
+    await plane.end()
+  })
+  await side.start()
+  return side
+}
