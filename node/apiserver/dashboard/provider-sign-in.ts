@@ -5,7 +5,8 @@ import { ShoalError } from '../../base/errors.ts'
 import { ApiError } from '../../client/errors.ts'
 import type { Provider } from '../../identity/oidc/providers.ts'
 import { tokenIssuer } from '../../identity/tokens.ts'
-import { beginSignIn, finishSignIn, offlineScope, type ProviderClient, usualScopes } from '../../platform/openid/code-flow.ts'
+import { beginSignIn, finishSignIn, type ProviderClient } from '../../platform/openid/code-flow.ts'
+import { offlineScope, scopesFor } from '../../platform/openid/provider.ts'
 import type { Exchange } from '../exchange.ts'
 import { defaultSessionSeconds } from '../limits.ts'
 import { unauthorized } from '../status.ts'
@@ -42,8 +43,8 @@ async function leave({ authenticator }: ProviderSignInDeps, exchange: Exchange, 
   const signIn = await authenticator.signIn()
   const issuer = query.get('issuer') ?? ''
   const client = await clientOf(signIn?.providers.find(issuer))
-  const scopes = signIn === undefined || signIn.scopes.length === 0 ? usualScopes(client.metadata) : signIn.scopes
-  const { url, attempt } = await beginSignIn(client, redirectUri(exchange), scopes.filter((scope) => scope !== offlineScope))
+  const scopes = scopesFor(signIn?.scopes ?? [], client.metadata).filter((scope) => scope !== offlineScope)
+  const { url, attempt } = await beginSignIn(client, redirectUri(exchange), scopes)
   const place = query.get('place') ?? ''
   const kept = new URLSearchParams({ ...attempt, issuer, place: place.length > placeMostChars ? '' : place })
   return send(exchange, 303, { location: url, 'cache-control': 'no-store', 'set-cookie': attemptCookie(exchange, kept.toString(), attemptSeconds) })

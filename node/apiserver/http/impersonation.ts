@@ -35,9 +35,15 @@ const nodePrefix = 'system:node:'
 const headerText = (value: string | string[] | undefined): string => (Array.isArray(value) ? value[0] : value) ?? ''
 const headerList = (value: string | string[] | undefined): readonly string[] => (value === undefined ? [] : Array.isArray(value) ? value : value.split(',').map((one) => one.trim()))
 
+/** Every request is asked, so nothing is made on the way. */
+function isImpersonating(headers: IncomingHttpHeaders): boolean {
+  for (const name in headers) if (name.startsWith('impersonate-')) return true
+  return false
+}
+
 function wantedUser(headers: IncomingHttpHeaders): User | undefined {
-  const names = Object.keys(headers).filter((name) => name.startsWith('impersonate-'))
-  if (names.length === 0) return undefined
+  if (!isImpersonating(headers)) return undefined
+  const names = Object.keys(headers)
   const uid = headerText(headers['impersonate-uid'])
   const extra = names.filter((name) => name.startsWith(extraPrefix)).map((name) => [decodeSegment(name.slice(extraPrefix.length)), headerList(headers[name])] as const)
   const wanted = {

@@ -5,6 +5,7 @@ import { isAdministrator } from '../../identity/rbac.ts'
 import { numberIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { kubeconfigMostSeconds, teamPaths } from '../../objects/team/settings.ts'
+import { scopesFor } from '../../platform/openid/provider.ts'
 import { readRaw } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
 import type { Rest } from '../rest.ts'
@@ -69,7 +70,8 @@ export async function answerProviders({ rest, authenticator }: TeamDeskDeps, cal
   const signIn = await authenticator.signIn()
   const providers = await Promise.all((signIn?.providers.all ?? []).map(async ({ authenticator: { issuer }, keys }) => {
     const known = await keys.recent()
-    return { issuer: issuer.url, audiences: issuer.audiences, certificateAuthority: issuer.ca || undefined, keys: known?.count ?? 0, problem: keys.problem }
+    const scopes = scopesFor(signIn?.scopes ?? [], known?.metadata)
+    return { issuer: issuer.url, scopes, audiences: issuer.audiences, certificateAuthority: issuer.ca || undefined, keys: known?.count ?? 0, problem: keys.problem }
   }))
-  return answerOf({ providers, scopes: signIn?.scopes, anonymousPaths: signIn?.anonymousPaths })
+  return answerOf({ providers, chosenScopes: signIn?.scopes, anonymousPaths: signIn?.anonymousPaths })
 }

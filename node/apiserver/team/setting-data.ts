@@ -13,8 +13,9 @@ async function parse(text: string): Promise<Read<JsonObject>> {
     if (yamlDuplicates.length > 0) return { problems: yamlDuplicates }
     return isObject(value) ? { value } : { problems: ['it is no map of fields'] }
   } catch (error) {
-    if (error instanceof ApiError) return { problems: [error.message] }
-    throw error
+    if (!(error instanceof ApiError)) throw error
+    // The API's words around it are about a request.
+    return { problems: [/(yaml: .*) \([^(]*\)$/s.exec(error.message)?.[1] ?? error.message] }
   }
 }
 

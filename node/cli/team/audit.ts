@@ -78,7 +78,8 @@ async function follow({ err }: CliContext, connection: Connection, logs: readonl
 /** Prints the events that the flags ask for; answers whether all peers have answered. */
 export async function showAuditLog(context: CliContext, connection: Connection, flags: Flags): Promise<boolean> {
   if (flags['follow'] === true && flags['until'] !== undefined) throw badArgument.make({ argument: 'audit log', expected: 'either --follow or --until' })
-  const filter = filterOf(flags, connection.clock.wallMs())
+  const nowMs = connection.clock.wallMs()
+  const filter = filterOf(flags, nowMs)
   const tail = flags['tail'] === undefined && filter.since !== undefined ? undefined : integerFlag(flags, 'tail', usualTail, 0, 100_000)
   const logOf = (name: string): PeerLog => new PeerLog(connection.transport, name, filter)
   const logs = (await askPeers(connection)).map(logOf)
@@ -87,7 +88,7 @@ export async function showAuditLog(context: CliContext, connection: Connection, 
     if (printed++ === 0 && flags['json'] !== true) context.out(auditHeading)
     context.out(flags['json'] === true ? JSON.stringify(event) : auditLine(event))
   }
-  for await (const event of tail === undefined ? mergedByTime(logs) : await lastByTime(logs, tail)) print(event)
+  for await (const event of tail === undefined ? mergedByTime(logs) : await lastByTime(logs, tail, nowMs)) print(event)
   const missing = logs.filter(({ failure }) => failure !== undefined)
   for (const log of missing) context.err(missingText(log))
   if (flags['follow'] === true) await follow(context, connection, logs, logOf, print)

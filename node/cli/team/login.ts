@@ -65,7 +65,7 @@ const isGood = ({ expiresMs }: ProviderTokens): boolean => expiresMs - Date.now(
 
 /** kubectl runs this command for every call, so what speaks to the provider is loaded only here. */
 async function newTokens(context: CliContext, { issuer, clientId, ca, scopes, ports }: Login, refreshToken: string | undefined): Promise<ProviderTokens> {
-  const [{ discoverProvider, machineAuthorities }, { refreshSignIn, usualScopes }, { browserLogin }] = await Promise.all([
+  const [{ discoverProvider, machineAuthorities, scopesFor }, { refreshSignIn }, { browserLogin }] = await Promise.all([
     import('../../platform/openid/provider.ts'), import('../../platform/openid/code-flow.ts'), import('./browser-login.ts'),
   ])
   // The cluster's authority may be that of an address which only the peers use.
@@ -77,7 +77,7 @@ async function newTokens(context: CliContext, { issuer, clientId, ca, scopes, po
     // The provider wants to see the person again.
     if (!signInRefused.is(error)) throw error
   }
-  return browserLogin(context, client, scopes.length === 0 ? usualScopes(client.metadata) : scopes, ports)
+  return browserLogin(context, client, scopesFor(scopes, client.metadata), ports)
 }
 
 async function tokensFor(context: CliContext, login: Login): Promise<ProviderTokens> {

@@ -21,7 +21,7 @@ export class PeerLog {
   /** Why the last reading broke off; undefined if it did not. */
   failure: string | undefined
   readonly #transport: Transport
-  readonly #filter: AuditFilter
+  #filter: AuditFilter
   #read = { segment: 0, offset: 0 }
 
   constructor(transport: Transport, name: string, filter: AuditFilter) {
@@ -42,8 +42,8 @@ export class PeerLog {
     }
   }
 
-  /** The last events, oldest first. All before them count as read. */
-  async last(count: number): Promise<readonly JsonObject[]> {
+  /** The last events, oldest first. All before `nowMs` count as read, also if the peer does not answer. */
+  async last(count: number, nowMs: number): Promise<readonly JsonObject[]> {
     let events: readonly JsonObject[] = []
     for (const { number } of (await this.#segments()).toReversed()) {
       const page = await this.#page(number, 0)
@@ -52,6 +52,7 @@ export class PeerLog {
       events = [...page.events, ...events]
       if (events.length >= count) break
     }
+    if (this.failure !== undefined) this.#filter = { ...this.#filter, since: String(nowMs) }
     return events.slice(Math.max(0, events.length - count))
   }
 
@@ -98,7 +99,7 @@ export async function* mergedByTime(logs: readonly PeerLog[]): AsyncGenerator<Js
 }
 
 /** The last events of all, oldest first. */
-export async function lastByTime(logs: readonly PeerLog[], count: number): Promise<readonly JsonObject[]> {
-  const events = (await Promise.all(logs.map((log) => log.last(count)))).flat().toSorted((a, b) => eventTimeMs(a) - eventTimeMs(b))
+export async function lastByTime(logs: readonly PeerLog[], count: number, nowMs: number): Promise<readonly JsonObject[]> {
+  const events = (await Promise.all(logs.map((log) => log.last(count, nowMs)))).flat().toSorted((a, b) => eventTimeMs(a) - eventTimeMs(b))
   return events.slice(Math.max(0, events.length - count))
 }

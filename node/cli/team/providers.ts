@@ -106,16 +106,17 @@ export async function removeProviders(context: CliContext, { client }: Connectio
   context.out('The cluster believes no OpenID provider any more. `shoal undo` brings the configuration back.')
 }
 
-function execOf(provider: JsonObject, scopes: readonly string[], isKubelogin: boolean): JsonObject {
+/** `shoal` finds the usual scopes by itself; kubelogin must be told. */
+function execOf(provider: JsonObject, chosenScopes: readonly string[], isKubelogin: boolean): JsonObject {
   const [url, clientId = ''] = [stringIn(provider, 'issuer'), ...stringsIn(provider, 'audiences')]
   const ca = Buffer.from(stringIn(provider, 'certificateAuthority')).toString('base64')
   const given = (flag: string, ...values: readonly string[]): readonly string[] => values.filter((value) => value !== '').map((value) => `--${flag}=${value}`)
   const common = { apiVersion: 'client.authentication.k8s.io/v1', interactiveMode: 'IfAvailable' }
   if (!isKubelogin) {
-    const args = ['oidc', 'token', ...given('issuer', url), ...given('client-id', clientId), ...given('scopes', scopes.join(',')), ...given('ca-data', ca)]
+    const args = ['oidc', 'token', ...given('issuer', url), ...given('client-id', clientId), ...given('scopes', chosenScopes.join(',')), ...given('ca-data', ca)]
     return { ...common, command: 'shoal', args, installHint: 'Put the command shoal on your PATH, or ask for a kubeconfig that uses kubelogin.' }
   }
-  const extraScopes = given('oidc-extra-scope', ...(scopes.length === 0 ? ['email', 'profile'] : scopes))
+  const extraScopes = given('oidc-extra-scope', ...stringsIn(provider, 'scopes'))
   const args = ['oidc-login', 'get-token', ...given('oidc-issuer-url', url), ...given('oidc-client-id', clientId), ...extraScopes, ...given('certificate-authority-data', ca)]
   return { ...common, command: 'kubectl', args }
 }
@@ -128,7 +129,7 @@ export async function teamKubeconfig(context: CliContext, connection: Connection
   if (providers.length === 0) throw noProvider.make({})
   const provider = flags['issuer'] === undefined ? providers[0] : providers.find(({ issuer }) => issuer === flags['issuer'])
   if (provider === undefined) throw badArgument.make({ argument: '--issuer', expected: providers.map((one) => stringIn(one, 'issuer')).join(' or ') })
-  const credentials = { exec: execOf(provider, stringsIn(status, 'scopes'), flags['kubelogin'] === true) }
+  const credentials = { exec: execOf(provider, stringsIn(status, 'chosenScopes'), flags['kubelogin'] === true) }
   const text = kubeconfigText(access, addressFor(context, access, flags), { name: 'oidc', credentials, namespace: flagText(flags, 'namespace') })
   if (flags['merge'] !== true) return context.out(text)
   const file = ownKubeconfig(context.environment)

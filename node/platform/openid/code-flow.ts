@@ -4,7 +4,7 @@
 import * as oauth from 'oauth4webapi'
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import { providerFailed, signInRefused } from './errors.ts'
-import { askProvider, type ProviderAddress, type ProviderMetadata } from './provider.ts'
+import { askProvider, offlineScope, type ProviderAddress, type ProviderMetadata } from './provider.ts'
 
 /** Shoal as the client of one provider. */
 export interface ProviderClient {
@@ -25,14 +25,6 @@ export interface ProviderTokens {
   readonly idToken: string
   readonly expiresMs: number
   readonly refreshToken: string | undefined
-}
-
-/** The scope that asks for a refresh token. */
-export const offlineScope = 'offline_access'
-
-/** Those of the scopes that usually bring a name, groups and a refresh token which the provider offers. */
-export function usualScopes({ scopes = ['email', 'profile'] }: ProviderMetadata): readonly string[] {
-  return ['email', 'profile', 'groups', offlineScope].filter((scope) => scopes.includes(scope))
 }
 
 /** Begins a sign-in: where the browser must go, and what must be kept meanwhile. Throws SHOAL_OIDC_PROVIDER_FAILED. */

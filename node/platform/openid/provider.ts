@@ -4,6 +4,7 @@ import type { IncomingMessage } from 'node:http'
 import { request } from 'node:https'
 import { getCACertificates } from 'node:tls'
 import { messageOf } from '../../base/errors.ts'
+import { failureCode } from '../failures.ts'
 import { providerFailed } from './errors.ts'
 
 /** A provider that takes longer for one request counts as away. */
@@ -63,6 +64,12 @@ async function readAnswer(answer: IncomingMessage): Promise<ProviderAnswer> {
   return { status: answer.statusCode ?? 0, contentType, location, text: Buffer.concat(chunks).toString() }
 }
 
+/** Node's own advice about unknown authorities is for those who start it. */
+function wordsOf(error: unknown): string {
+  const isUntrusted = /^UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED/.test(failureCode(error) ?? '')
+  return isUntrusted ? 'its certificate is of an authority that is not trusted here. --ca, or certificateAuthority in the file, names one' : messageOf(error)
+}
+
 /** One request, whatever its status. Throws SHOAL_OIDC_PROVIDER_FAILED. */
 export async function askProvider(url: string, ca: string, { method, headers, body }: ProviderRequest): Promise<ProviderAnswer> {
   if (URL.parse(url)?.protocol !== 'https:') throw providerFailed.make({ url, why: 'the address does not begin with https://' })
@@ -73,7 +80,7 @@ export async function askProvider(url: string, ca: string, { method, headers, bo
       request(url, { method, headers, ca: trusted, signal, agent: false }, resolve).on('error', reject).end(body)
     }))
   } catch (error) {
-    throw providerFailed.make({ url, why: signal.aborted ? `no answer within ${providerTimeoutMs / 1000} s` : messageOf(error) }, error)
+    throw providerFailed.make({ url, why: signal.aborted ? `no answer within ${providerTimeoutMs / 1000} s` : wordsOf(error) }, error)
   }
 }
 
@@ -108,4 +115,13 @@ export async function discoverProvider({ url: issuer, discoveryUrl, ca }: Provid
     algorithms: textsOf(said['id_token_signing_alg_values_supported']),
     namesItself: said['authorization_response_iss_parameter_supported'] === true,
   }
+}
+
+/** The scope that asks for a refresh token. */
+export const offlineScope = 'offline_access'
+
+/** What a sign-in asks for: the `chosen` scopes, or else those that usually bring a name, groups and a refresh token, if they are offered. */
+export function scopesFor(chosen: readonly string[], metadata: ProviderMetadata | undefined): readonly string[] {
+  const offered = metadata?.scopes ?? ['email', 'profile']
+  return chosen.length > 0 ? chosen : ['email', 'profile', 'groups', offlineScope].filter((scope) => offered.includes(scope))
 }

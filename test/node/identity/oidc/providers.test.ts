@@ -126,7 +126,7 @@ describe('identity / oidc / providers', () => {
       return keys?.problem ?? ''
     }
     match(await problemOf(elsewhere), /it calls itself "https:\/\/127\.0\.0\.1:\d+", and not "https:\/\/localhost:1"/)
-    match(await problemOf({ certificateAuthority: '' }), /certificate/)
+    match(await problemOf({ certificateAuthority: '' }), /authority that is not trusted here/)
     equal(await problemOf({ discoveryURL: `https://localhost:${new URL(provider.url).port}/.well-known/oauth-authorization-server` }), '')
   })
 })
