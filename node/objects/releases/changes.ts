@@ -21,6 +21,8 @@ export interface FieldChange {
   readonly newValues?: ReadonlyMap<string, Release> | undefined
   /** How the oldest release wrote its zero, if the newest does so differently. */
   readonly zeroBefore?: ZeroRule | undefined
+  /** Without it the object that holds it would mean something else, so its kind drops that whole. */
+  readonly voidsParent?: boolean | undefined
   /** The value with which it protects something, and must not be left without effect. */
   readonly protectsWith?: Json | undefined
 }
@@ -36,6 +38,7 @@ const known: readonly FieldChange[] = [
   { definition: `${core}.Container`, field: 'resizePolicy', worksSince: '1.36' },
   { definition: `${core}.EphemeralContainer`, field: 'resizePolicy', worksSince: '1.36' },
   { definition: `${core}.PodSecurityContext`, field: 'supplementalGroupsPolicy', newValues: new Map([['Strict', '1.36']]) },
+  { definition: `${core}.TypedObjectReference`, field: 'namespace', voidsParent: true },
   { definition: 'io.k8s.api.storage.v1.CSIDriverSpec', field: 'serviceAccountTokenInSecrets', protectsWith: true },
 ]
 

@@ -77,6 +77,10 @@ export function storable(definition: string, written: JsonObject, old: JsonObjec
     const verdict = verdictOn(change, value, release, definition === pod)
     if (verdict === undefined) return value
     const field = pathOf(visited)
+    if (change.voidsParent === true) {
+      warnings.push(`${field.slice(0, field.lastIndexOf('.'))} has no effect: its ${change.field} ${verdict.why}`)
+      return value
+    }
     const action = wasStored(change, value, verdict) ? 'warn' : verdict.action
     if (action === 'refuse') refusals.push({ field, why: `it ${verdict.why}` })
     else warnings.push(`${field} ${action === 'drop' ? 'was dropped' : 'has no effect'}: it ${verdict.why}`)

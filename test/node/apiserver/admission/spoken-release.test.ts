@@ -96,6 +96,15 @@ describe('apiserver / admission / spoken release', () => {
     match(made.warnings, /lifecycle.stopSignal was dropped: it belongs to the feature ContainerStopSignals, which is off in Kubernetes 1.36/)
   })
 
+  it('does not take a source in another namespace for one of that name in its own', async () => {
+    api.release = '1.36'
+    const dataSourceRef = { kind: 'PersistentVolumeClaim', name: 'data', namespace: 'other' }
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } }, dataSourceRef }
+    const made = await send('POST', '/api/v1/namespaces/default/persistentvolumeclaims?dryRun=All', { metadata: { name: 'c' }, spec })
+    deepEqual([made.status, Object.keys(objectIn(made.object, 'spec')).filter((field) => field.startsWith('dataSource'))], [201, []])
+    match(made.warnings, /spec.dataSourceRef has no effect: its namespace belongs to the feature CrossNamespaceVolumeDataSource/)
+  })
+
   it('writes unset fields as the release does, and takes no other spelling for a change', async () => {
     const job = { metadata: { name: 'j', labels: { app: 'a' } }, spec: { manualSelector: true, selector: { matchLabels: { app: 'a' } }, template: template({ restartPolicy: 'Never' }) } }
     const timeOf = (object: JsonObject) => objectIn(object, 'spec', 'template', 'metadata')['creationTimestamp']
