@@ -95,6 +95,10 @@ const imageReasons = new Set(['ErrImagePull', 'ImagePullBackOff', 'InvalidImageN
 
 /** Parts of what the scheduler says, with what helps. The first that is found counts. */
 const placing: readonly (readonly [RegExp, string])[] = [
+  [/selector #\d+: CEL/, 'A selector of its claim or class fails on a device: ask with has() whether the device has the attribute.'],
+  [/allocate all claims|allocate devices/, 'No Node has free devices that meet its claims: compare `kubectl get resourceclaims,resourceslices -o yaml`.'],
+  [/device class .* does not exist/, 'Install the driver that brings the class, or name one of `kubectl get deviceclasses`.'],
+  [/resource ?claim|device binding/i, 'Its claim of devices cannot be used: see `kubectl describe resourceclaims`, and the events of the Pod.'],
   [/Insufficient /, 'Ask for less in resources.requests, stop something else, or add a machine.'],
   [/Too many pods/, 'Stop other Pods, or add a machine.'],
   [/untolerated taint/, 'Tolerate the taint, or take it off a Node (`kubectl taint`).'],
@@ -218,7 +222,7 @@ function waitingCause(looked: Looked, waiting: Waits): Cause | undefined {
   }
   if (reason === 'CreateContainerConfigError' || reason === 'CreateContainerError' || reason === 'RunContainerError') return startCause(name, message)
   if (reason !== 'ContainerCreating' && reason !== 'PodInitializing' && reason !== '') return { level: 'broken', what: sentence(`Container ${name} waits`, reason, message), remedy: '' }
-  const held = newest(events, ['FailedMount', 'FailedAttachVolume', 'FailedMapVolume', 'FailedCreatePodSandBox'])?.message
+  const held = newest(events, ['FailedMount', 'FailedAttachVolume', 'FailedMapVolume', 'FailedCreatePodSandBox', 'FailedPrepareDynamicResources'])?.message
   if (held === undefined && (message ?? '') === '') return undefined
   const level = held === undefined ? 'waiting' : 'broken'
   return { level, what: sentence('Its containers cannot be prepared', held ?? message), remedy: 'If something is missing, create it; the Pod then starts by itself.' }
