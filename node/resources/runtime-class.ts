@@ -5,7 +5,7 @@ import { dnsLabel } from '../objects/names.ts'
 import { age, name } from './cells.ts'
 import { defineKind } from './kind.ts'
 import { validateLabels } from './metadata.ts'
-import { validateResources } from './pod/containers.ts'
+import { validateResources } from './pod/resources.ts'
 import { validateTolerations } from './pod/placement.ts'
 
 export const runtimeClasses = defineKind({

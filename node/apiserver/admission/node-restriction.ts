@@ -104,15 +104,32 @@ async function judgeNewPod({ object }: AdmissionRequest, node: string, world: Ad
   return kind === undefined ? undefined : `node "${node}" can not create pods that reference ${kind}`
 }
 
+/** Volumes that need an object of the API, by their field. */
+const referringVolumes = [
+  ['csi', 'csidrivers (via CSI volumes)'],
+  ['glusterfs', 'endpoints (via glusterFS volumes)'],
+  ['persistentVolumeClaim', 'persistentvolumeclaims'],
+  ['ephemeral', 'persistentvolumeclaims (via ephemeral volumes)'],
+] as const
+
+/** The same for the sources of a projected volume. */
+const referringSources = [
+  ['serviceAccountToken', 'serviceaccounts (via projected volumes)'],
+  ['clusterTrustBundle', 'clustertrustbundles'],
+  ['podCertificate', 'podcertificates'],
+] as const
+
 function referredKind(pod: JsonOf<Pod>): string | undefined {
-  if (stringIn(pod, 'spec', 'serviceAccountName') !== '') return 'a service account'
-  const { secrets, configMaps, claims } = podReferences(pod)
+  if (stringIn(pod, 'spec', 'serviceAccountName') !== '') return 'serviceaccounts'
+  const { secrets, configMaps } = podReferences(pod)
   if (secrets.size > 0) return 'secrets'
   if (configMaps.size > 0) return 'configmaps'
-  const sources = objectsIn(pod, 'spec', 'volumes').flatMap((volume) => objectsIn(volume, 'projected', 'sources'))
-  if (sources.some((source) => has(source, 'clusterTrustBundle'))) return 'clustertrustbundles'
-  if (claims.size > 0) return 'persistentvolumeclaims'
-  return listIn(pod, 'spec', 'resourceClaims').length > 0 ? 'resourceclaims' : undefined
+  if (listIn(pod, 'spec', 'resourceClaims').length > 0) return 'resourceclaims'
+  const volumes = objectsIn(pod, 'spec', 'volumes')
+  const sources = volumes.flatMap((volume) => objectsIn(volume, 'projected', 'sources'))
+  const byVolume = referringVolumes.find(([field]) => volumes.some((volume) => has(volume, field)))
+  const bySource = referringSources.find(([field]) => sources.some((source) => has(source, field)))
+  return (byVolume ?? bySource)?.[1]
 }
 
 /** Labels and taints steer Pods, an owner can have the Node deleted, and a source of configuration is a further thing to read. */

@@ -111,6 +111,8 @@ export class Upgrades {
     }
     const kind = info.kind === 'resource' && info.group === '' && info.resource === 'pods' ? streamKind(info.subresource) : undefined
     if (info.kind !== 'resource' || kind === undefined) throw badRequest('this path does not speak the protocol of the upgrade')
+    // A WebSocket begins with a GET, but the right to read is not the right to enter a container.
+    if (info.verb !== 'create') this.#deps.handler.authorize({ user, query: url.searchParams }, { ...info, verb: 'create' })
     await admitConnection(this.#deps.rest, { user, query: url.searchParams }, { definition: pods, namespace: info.namespace, name: info.name }, doors[kind])
     const target = await streamTarget(this.#deps, kind, info.namespace, info.name, url.searchParams)
     if (upgrade === 'websocket') {

@@ -13,8 +13,6 @@ import type { Container, EphemeralContainer, PodSpec } from '../../objects/gener
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { FieldErrors } from '../field-errors.ts'
 
-export { validateResources }
-
 const protocols = ['SCTP', 'TCP', 'UDP']
 const messagePolicies = ['File', 'FallbackToLogsOnError']
 

@@ -4,6 +4,7 @@
 import { has, isTrue, mapField, mapItems, numberIn, objectIn, stringIn, withDefaults, withFields } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import { specOutline } from '../../objects/pods/outline.ts'
+import { defaultPullPolicy } from '../../objects/pods/pull-policy.ts'
 import { type Bound, containersTotal, isPodLevelResource, listOf, totalsOf } from '../../objects/pods/totals.ts'
 import { formatQuantity, parseQuantity } from '../../objects/quantity.ts'
 import { sourceDefaults } from '../storage/volume-sources.ts'
@@ -79,26 +80,13 @@ const sorted = (map: JsonObject): JsonObject => Object.fromEntries(Object.entrie
 
 function containerDefaults(container: JsonOf<Container>): JsonOf<Container> {
   let result = withDefaults(container, {
-    terminationMessagePath: '/dev/termination-log', terminationMessagePolicy: 'File', imagePullPolicy: pullPolicy(stringIn(container, 'image')),
+    terminationMessagePath: '/dev/termination-log', terminationMessagePolicy: 'File', imagePullPolicy: defaultPullPolicy(stringIn(container, 'image')),
   })
   result = mapItems(result, 'ports', (port) => withDefaults(port, { protocol: 'TCP' }))
   result = mapItems(result, 'env', (variable) => mapField(variable, 'valueFrom', valueDefaults))
   result = mapField(result, 'resources', roundBounds)
   for (const probe of probeFields) result = mapField(result, probe, probeDefaults)
   return mapField(result, 'lifecycle', (lifecycle) => mapField(mapField(lifecycle, 'postStart', handlerDefaults), 'preStop', handlerDefaults))
-}
-
-// The grammar of an image's reference: `registry:5000/folder/name:tag@digest`. Source: the OCI distribution specification.
-const host = '(?:[a-zA-Z0-9]+(?:(?:\\.|-+)[a-zA-Z0-9]+)*|\\[[a-fA-F0-9:]+\\])(?::\\d+)?'
-const part = '[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*'
-const imageReference = new RegExp(`^(?<name>(?:${host}/)?${part}(?:/${part})*)(?::(?<tag>\\w[\\w.-]{0,127}))?(?<digest>@sha(?:256|384|512):[a-f0-9]{64,128})?$`)
-const imageNameMost = 255
-
-/** `Always` for images that are tagged `latest`, or have neither tag nor digest. */
-function pullPolicy(image: string): string {
-  const { name, tag, digest } = imageReference.exec(image)?.groups ?? {}
-  const isLatest = name !== undefined && name.length <= imageNameMost && (tag === 'latest' || (tag === undefined && digest === undefined))
-  return isLatest ? 'Always' : 'IfNotPresent'
 }
 
 /** A field's or a resource's value as a variable or a file. */
@@ -145,7 +133,7 @@ function volumeDefaults(volume: JsonOf<Volume>): JsonOf<Volume> {
   for (const source of writtenVolumes) result = mapField(result, source, (value) => withDefaults(value, { defaultMode: fileMode }))
   result = mapField(result, 'downwardAPI', (value) => mapItems(value, 'items', downwardDefaults))
   result = mapField(result, 'projected', (value) => mapItems(value, 'sources', projectionDefaults))
-  result = mapField(result, 'image', (value) => withDefaults(value, { pullPolicy: pullPolicy(stringIn(value, 'reference')) }))
+  result = mapField(result, 'image', (value) => withDefaults(value, { pullPolicy: defaultPullPolicy(stringIn(value, 'reference')) }))
   return mapField(result, 'ephemeral', (value) => mapField(value, 'volumeClaimTemplate', (claim) => mapField(claim, 'spec', claimSpecDefaults)))
 }
 

@@ -206,6 +206,22 @@ describe('apiserver / streams', function () {
     match(exec.text, /cannot create resource \\"pods\/exec\\"/)
   })
 
+  it('a WebSocket into a container takes the right to create, beside that to get', async () => {
+    const rbac = '/apis/rbac.authorization.k8s.io/v1/namespaces/default'
+    for (const [name, verbs] of [['reader', ['get']], ['visitor', ['get', 'create']]] as const) {
+      const rules = [{ apiGroups: [''], resources: ['pods/exec', 'pods/attach', 'pods/portforward'], verbs }]
+      const binding = { metadata: { name }, roleRef: { kind: 'Role', name }, subjects: [{ kind: 'User', name }] }
+      await fixture.transport().send({ method: 'POST', path: `${rbac}/roles`, body: { metadata: { name }, rules } })
+      await fixture.transport().send({ method: 'POST', path: `${rbac}/rolebindings`, body: binding })
+    }
+    const enter = async (name: string, door: string): Promise<unknown> => {
+      const { certificate, privateKey } = await fixture.user(name, [])
+      return messages(`/api/v1/namespaces/default/pods/talker/${door}?command=x&stdout=true`, ['v4.channel.k8s.io'], { cert: certificate, key: privateKey })
+    }
+    for (const door of ['exec', 'attach', 'portforward']) await rejects(enter('reader', door), /refused with 403/)
+    await enter('visitor', 'exec')
+  })
+
   it('port-forward tunnels SPDY inside a WebSocket', async () => {
     const forwarding = fixture.kubectl.start(['port-forward', 'pod/talker', ':80'])
     const port = await new Promise<number>((resolve, reject) => {

@@ -90,13 +90,15 @@ describe('apiserver / admission / node restriction', () => {
     const refused = (what: string): string => `node "mynode" can not create pods that reference ${what}`
     const mounting = (source: JsonObject): Asked => ({ object: mirrorOf({ volumes: [{ name: 'v', ...source }] }) })
     await expect([
-      ['an account', { object: mirrorOf({ serviceAccountName: 'a' }) }, refused('a service account')],
+      ['an account', { object: mirrorOf({ serviceAccountName: 'a' }) }, refused('serviceaccounts')],
       ['a Secret', mounting({ secret: { secretName: 's' } }), refused('secrets')],
       ['a Secret in a variable', { object: mirrorOf({ containers: [{ name: 'c', env: [{ name: 'E', valueFrom: { secretKeyRef: { name: 's', key: 'k' } } }] }] }) }, refused('secrets')],
       ['a config map', mounting({ configMap: { name: 'm' } }), refused('configmaps')],
       ['a claim', mounting({ persistentVolumeClaim: { claimName: 'c' } }), refused('persistentvolumeclaims')],
       ['a trust bundle', mounting({ projected: { sources: [{ clusterTrustBundle: { name: 'b', path: 'p' } }] } }), refused('clustertrustbundles')],
       ['a device', { object: mirrorOf({ resourceClaims: [{ name: 'd', resourceClaimName: 'r' }] }) }, refused('resourceclaims')],
+      ['a driver', mounting({ csi: { driver: 'd' } }), refused('csidrivers (via CSI volumes)')],
+      ['a token', mounting({ projected: { sources: [{ serviceAccountToken: { path: 'p' } }] } }), refused('serviceaccounts (via projected volumes)')],
       ['a folder', mounting({ hostPath: { path: '/x' } }), 'yes'],
     ])
   })
