@@ -48,10 +48,10 @@ async function evict({ rest }: SubresourceDeps, call: Call, target: SubresourceT
   const stored = rest.storage.find(definition, namespace, name)
   const pod = stored === undefined ? undefined : rest.storage.decode(definition, stored)
   let resourceVersion = options.resourceVersion
-  if (stored !== undefined && pod !== undefined && isWorking(pod)) {
+  if (stored !== undefined && pod !== undefined) {
     // Before the budget is asked: a permission that is not used is missing to others.
     checkPreconditions(definition, name, pod, stored, options)
-    await askBudget(rest, call, pod, namespace, { ...written, dryRun: options.dryRun })
+    if (isWorking(pod)) await askBudget(rest, call, pod, namespace, { ...written, dryRun: options.dryRun })
     if (!options.dryRun) resourceVersion = await markDisrupted(rest, call, target, written, resourceVersion)
   }
   await deleteOne(rest, call, definition, namespace, name, { ...options, resourceVersion })
