@@ -55,6 +55,7 @@ function initReason(pod: JsonOf<Pod>, tally: Tally, sidecars: Tally): string | u
 
 function countContainers(pod: JsonOf<Pod>, tally: Tally): void {
   let isRunning = false
+  let failure: string | undefined
   for (const status of [...objectsIn(pod, 'status', 'containerStatuses')].reverse()) {
     count(tally, status)
     const state = objectIn(status, 'state')
@@ -65,8 +66,12 @@ function countContainers(pod: JsonOf<Pod>, tally: Tally): void {
       isRunning = true
       tally.ready += 1
     }
+    if ((numberIn(state, 'terminated', 'exitCode') ?? 0) !== 0) failure = tally.reason
   }
-  if (tally.reason === 'Completed' && isRunning) tally.reason = hasCondition(pod, 'Ready') ? 'Running' : 'NotReady'
+  if (tally.reason !== 'Completed') return
+  // One container that has completed does not speak for the others.
+  if (isRunning && hasCondition(pod, 'Ready')) tally.reason = 'Running'
+  else tally.reason = failure ?? (isRunning ? 'NotReady' : 'Completed')
 }
 
 function firstReason(pod: JsonOf<Pod>): string {
