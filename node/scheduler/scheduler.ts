@@ -318,9 +318,10 @@ class Scheduler implements Term {
     const { name = '', namespace, uid } = pod.metadata
     try {
       const node = this.#informers.of(nodeType).cache.get(nodeName)
+      const nominating = devices !== undefined || this.#volumes.hasWorkFor(pod) ? this.#nominate(pod, nodeName) : undefined
       // Before anything is awaited: the next decision must find these devices taken.
-      if (node !== undefined && devices !== undefined) await devices.bind(node)
-      if (this.#volumes.hasWorkFor(pod)) await this.#nominate(pod, nodeName)
+      if (node !== undefined && devices !== undefined) await devices.bind(node).finally(() => nominating)
+      if (nominating !== undefined) await nominating
       if (node !== undefined) await this.#volumes.bind(pod, node, this.#abort.signal)
       const body = { apiVersion: 'v1', kind: 'Binding', metadata: { name, namespace, uid }, target: { apiVersion: 'v1', kind: 'Node', name: nodeName } }
       await this.#client.resource(podType).post(name, namespace, 'binding', body)
@@ -353,7 +354,7 @@ class Scheduler implements Term {
     await this.#tell(pod, { conditions, nominatedNodeName: nominated ?? null })
   }
 
-  /** Says where a Pod will go once its volumes are there, or takes that back. Autoscalers of nodes and the next scheduler read it. */
+  /** Says where a Pod will go once its volumes and devices are there, or takes that back. Autoscalers of nodes and the next scheduler read it. */
   async #nominate(pod: Pod, nodeName: string | undefined): Promise<void> {
     if (pod.status?.nominatedNodeName !== nodeName) await this.#tell(pod, { nominatedNodeName: nodeName ?? null })
   }

@@ -33,7 +33,12 @@ const unseenFields = new Set(['managedFields', 'resourceVersion'])
 const unorderedLists = new Set(['endpoints', 'addresses', 'notReadyAddresses', 'subsets', 'ports', 'active', 'finalizers'])
 
 /** Events that tell only who was faster: a loop or its cache, or one loop or another. */
-const lostRace = /the object has been modified|already exists|StorageError|Precondition failed|skip schedule deleting pod|waiting for (ephemeral volume|pod .* to be scheduled)/
+const races = [
+  /the object has been modified|already exists|StorageError|Precondition failed/,
+  /skip schedule deleting pod/,
+  /waiting for (ephemeral volume|pod .* to be scheduled)/,
+  /available: persistentvolumeclaim .* (not found|is being deleted)/,
+]
 
 /** The lines, sorted. */
 export function factsOf(side: Side, namespace: string): readonly string[] {
@@ -43,7 +48,7 @@ export function factsOf(side: Side, namespace: string): readonly string[] {
     const subject = `${kind.kind} ${plain(object.metadata.name ?? '')}`
     return leavesOf(content, '').map((leaf) => `${subject}: ${leaf}`)
   }))
-  const told = side.objectsOf(events, namespace).filter(({ message = '' }) => !lostRace.test(message))
+  const told = side.objectsOf(events, namespace).filter(({ message = '' }) => !races.some((race) => race.test(message)))
   return [...ofObjects, ...new Set(told.map((event) => plain(lineOf(event))))].sort()
 }
 
