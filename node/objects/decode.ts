@@ -246,7 +246,7 @@ function decodeScalar(value: Json, scalar: Scalar, place: Place, findings: Findi
     case 'string': return typeof value === 'string' ? value : mismatch(value, 'string', place, findings)
     case 'bool': return typeof value === 'boolean' ? value : mismatch(value, 'bool', place, findings)
     case 'double': return typeof value === 'number' ? value : mismatch(value, 'float64', place, findings)
-    case 'int64': return Number.isInteger(value) ? value : mismatch(value, scalar, place, findings)
+    case 'int64': return isInt64(value) ? Math.max(-int64Most, Math.min(value, int64Most)) : mismatch(value, scalar, place, findings)
     case 'int32': return isInt32(value) ? value : mismatch(value, scalar, place, findings)
     case 'IntOrString': return typeof value === 'string' || isInt32(value) ? value : mismatch(value, 'int32', place, findings)
     case 'bytes': return decodeBytes(value, place, findings)
@@ -255,6 +255,11 @@ function decodeScalar(value: Json, scalar: Scalar, place: Place, findings: Findi
     default: return value
   }
 }
+
+/** The largest number here that 64 bits hold. The very largest that they hold is read as one beyond them, which no client could read back. */
+const int64Most = 2 ** 63 - 1024
+
+const isInt64 = (value: Json): value is number => typeof value === 'number' && Number.isInteger(value) && Math.abs(value) <= 2 ** 63
 
 const isInt32 = (value: Json): boolean => typeof value === 'number' && Number.isInteger(value) && value >= -int32Most - 1 && value <= int32Most
 

@@ -32,6 +32,14 @@ export class FieldErrors {
     return moved
   }
 
+  /** The same findings in the order of their texts. */
+  sorted(): FieldErrors {
+    const text = ({ field, detail }: FieldError): string => `${field}: ${detail}`
+    const ordered = new FieldErrors()
+    ordered.#errors.push(...this.#errors.toSorted((a, b) => (text(a) < text(b) ? -1 : 1)))
+    return ordered
+  }
+
   addAll(others: FieldErrors): void {
     this.#errors.push(...others.list().slice(0, findingsMost - this.#errors.length))
   }

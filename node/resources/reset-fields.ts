@@ -12,8 +12,10 @@ const [nothing, status, spec] = [{}, { 'f:status': {} }, { 'f:spec': {} }]
 /** As FieldsV1: whole trees that writes through this door do not own. */
 export function resetFields({ group, resource = '', form, subresources = [] }: Doors, subresource: string): JsonObject {
   if (subresource === 'approval') return { ...spec, 'f:status': { 'f:certificate': {} } }
+  // A request for a certificate cannot be changed at all.
+  if (resource === 'certificatesigningrequests' && form === undefined) return subresource === '' ? { ...spec, ...status } : { ...spec, 'f:status': { 'f:conditions': {} } }
   if (subresource !== 'status') return subresources.includes('status') ? status : nothing
   const { statusKeeps } = conventionsOf({ group, resource }, form !== undefined)
-  if (statusKeeps.length === 0) return spec
+  if (statusKeeps.length === 0) return group === 'apiextensions.k8s.io' ? { ...spec, 'f:metadata': {} } : spec
   return { ...spec, 'f:metadata': Object.fromEntries(statusKeeps.map((name) => [`f:${name}`, {}])) }
 }

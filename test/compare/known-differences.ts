@@ -9,6 +9,8 @@ export interface KnownDifference {
   readonly reason: string
   /** Set if it is met in the controllers' stories, and not in answers of the API server. */
   readonly inStories?: true
+  /** Set if it is met only in the recordings. */
+  readonly inRecordings?: true
   /** For the id of the case: `Pod/plain update spec.hostname = "a.b"`. */
   readonly id?: RegExp
   readonly sorts?: readonly DifferenceSort[]
@@ -19,6 +21,36 @@ export interface KnownDifference {
 
 /** The list. */
 export const knownDifferences: readonly KnownDifference[] = [
+  {
+    because: 'meant',
+    reason: 'A patch that leaves no object of the kind is refused with what is wrong, and without a copy of the whole object.',
+    sorts: ['cause'], where: /^patch$/, real: /^Invalid value: "(\{|map\[)/, ours: /^Invalid value: [a-z]/,
+  },
+  {
+    because: 'meant',
+    reason: 'A schema that says too much at its root is not printed whole in the refusal.',
+    sorts: ['cause'], real: /^Invalid value: \{"ID":.*: only \[Description/, ours: /^Invalid value: only \[Description/,
+  },
+  {
+    because: 'meant',
+    reason: 'Where the real server panics and hangs up, Shoal answers.',
+    id: /^CustomResourceDefinition/, sorts: ['code', 'accepted'], real: /^500 socket hang up$/,
+  },
+  {
+    because: 'meant', inRecordings: true,
+    reason: 'A custom resource with a status of the wrong type, which is dropped, has managers as any other.',
+    id: /^create Widget:status$/, where: /^metadata\.managedFields$/,
+  },
+  {
+    because: 'meant', inRecordings: true,
+    reason: 'A custom resource of another version is refused without warnings about its fields.',
+    id: /^create Widget:apiVersion$/, sorts: ['warning'],
+  },
+  {
+    because: 'meant', inRecordings: true,
+    reason: 'An Ingress that takes up a further host notes since when it has it.',
+    id: /^strategic-ingress/, ours: /shoal\.dev\/hosts-since/,
+  },
   {
     because: 'meant', reason: 'Of the syntax errors of an expression Shoal names the first; the real parser goes on, and names those that follow from it.',
     sorts: ['cause'], real: /Syntax error.*\\nERROR: .*Syntax error/, ours: /Syntax error/,

@@ -12,7 +12,7 @@ const replacements: readonly (readonly [RegExp, string])[] = [
   [new RegExp(`kube-api-access-${suffix}`, 'g'), 'kube-api-access-<suffix>'],
   [new RegExp(`generated-${suffix}\\b`, 'g'), 'generated-<suffix>'],
   [/\b10\.96\.\d+\.\d+\b(?!\/)/g, '<cluster-ip>'],
-  [/\bfd00:10:96::[0-9a-f]+\b/g, '<cluster-ipv6>'],
+  [/\bfd00:10:96::[0-9a-f]*(?![0-9a-f/])/g, '<cluster-ipv6>'],
   [/"(nodePort|healthCheckNodePort)":3[0-2]\d{3}\b/g, '"$1":"<node-port>"'],
   [/\b0xc[0-9a-f]{9}\b/g, '<address>'],
   [/"token":"eyJ[^"]+"/g, '"token":"<token>"'],

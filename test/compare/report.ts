@@ -31,7 +31,7 @@ const agreementOf = (outcomes: readonly Outcome[]): Agreement => ({
 
 /** Counts a run. */
 export function tally(outcomes: readonly Outcome[]): Tally {
-  const covered = new Map(knownDifferences.filter((known) => known.inStories !== true).map((known) => [known, 0]))
+  const covered = new Map(knownDifferences.filter((known) => known.inStories !== true && known.inRecordings !== true).map((known) => [known, 0]))
   const rest = outcomes.map(({ id, differences }) => {
     const explanations = differences.map((difference) => explanationOf(id, difference))
     for (const known of new Set(explanations)) if (known !== undefined) covered.set(known, (covered.get(known) ?? 0) + 1)

@@ -35,7 +35,7 @@ export class Side {
   async answers(shape: Shape, cases: readonly Case[]): Promise<ReadonlyMap<string, Answer>> {
     const answers = new Map<string, Answer>()
     const namespace = namespaceOf(shape)
-    await this.#makeNamespace(namespace)
+    await this.makeNamespace(namespace)
     await this.holding(shape.needs, namespace, async () => {
       const object = this.#inOwnVersion(shape.object)
       const collection = await this.collectionOf(shape.subresource === '' ? object : shape.needs.at(-1) ?? {}, namespace)
@@ -50,8 +50,7 @@ export class Side {
       if (shape.subresource === '' && shape.name !== '') await this.#remove(own)
       await ask(cases.filter((one) => !needsStored(one)), object)
       if (!cases.some(needsStored)) return
-      await this.holding([shape.object], namespace, async () => {
-        const stored = await this.#server.must({ method: 'GET', path: own })
+      await this.holding([shape.object], namespace, async (stored = {}) => {
         await ask(cases.filter(needsStored), stored)
         const after = await this.#server.must({ method: 'GET', path: own })
         const versionOf = (one: JsonObject): string => stringIn(one, 'metadata', 'resourceVersion')
@@ -61,18 +60,18 @@ export class Side {
     return answers
   }
 
-  /** Stores the objects, with their status, while `during` runs. */
-  async holding<T>(objects: readonly JsonObject[], namespace: string, during: () => Promise<T>): Promise<T> {
+  /** Stores the objects, with their status, while `during` runs; it gets the last of them. */
+  async holding<T>(objects: readonly JsonObject[], namespace: string, during: (last: JsonObject | undefined) => Promise<T>): Promise<T> {
     const [first, ...others] = objects
-    if (first === undefined) return during()
+    if (first === undefined) return during(undefined)
     const object = this.#inOwnVersion(first)
     const collection = await this.collectionOf(object, namespace)
-    const own = `${collection}/${stringIn(object, 'metadata', 'name')}`
+    const own = `${collection}/${encodeURIComponent(stringIn(object, 'metadata', 'name'))}`
     await this.#remove(own)
     await this.#server.must({ method: 'POST', path: collection, body: object })
     try {
       await this.#settle(own, object)
-      return await this.holding(others, namespace, during)
+      return await (others.length > 0 ? this.holding(others, namespace, during) : during(await this.#server.must({ method: 'GET', path: own })))
     } finally {
       await this.#remove(own)
     }
@@ -102,7 +101,7 @@ export class Side {
     const awaited = settledConditions.get(stringIn(object, 'kind'))
     if (awaited !== undefined) {
       const conditions = async (): Promise<readonly JsonObject[]> => objectsIn(await this.#server.must({ method: 'GET', path: own }), 'status', 'conditions')
-      await eventually(`${own} being ${awaited}`, async () => (await conditions()).some(({ type, status }) => type === awaited && status === 'True'), settleMs)
+      await eventually(`${own} being ${awaited}`, async () => (await conditions()).some(({ type, reason }) => type === awaited && reason !== 'Installing'), settleMs)
     }
     if (object['status'] === undefined) return
     const { code, body } = await this.#server.send({ method: 'PATCH', path: `${own}/status`, contentType: mergePatch, body: { status: object['status'] } })
@@ -120,7 +119,8 @@ export class Side {
     await eventually(`the removal of ${own}`, isGone, settleMs)
   }
 
-  async #makeNamespace(name: string): Promise<void> {
+  /** With the service account that a controller would make. */
+  async makeNamespace(name: string): Promise<void> {
     await this.#server.send({ method: 'POST', path: '/api/v1/namespaces', body: { metadata: { name } } })
     await this.#server.send({ method: 'POST', path: `/api/v1/namespaces/${name}/serviceaccounts`, body: { metadata: { name: 'default' } } })
   }

@@ -48,7 +48,7 @@ interface Creation {
 async function create(rest: Rest, call: Call, creation: Creation, body: JsonObject, applied: boolean): Promise<Answer> {
   const { definition, namespace, options, said } = creation
   const placed = withOwnersOnce(placeInNamespace(body, definition, namespace), said)
-  if (metadataText(placed, 'resourceVersion') !== '') throw internal('resourceVersion should not be set on objects to be created')
+  if (!applied && metadataText(placed, 'resourceVersion') !== '') throw internal('resourceVersion should not be set on objects to be created')
   const defaulted = completed(definition, withMetadata(placed, { resourceVersion: undefined, deletionTimestamp: undefined, deletionGracePeriodSeconds: undefined }))
   await checkNamespace(rest, definition, namespace, metadataText(placed, 'name'))
   // Whoever creates an object owns what they sent, and nobody owns what admission and the kind add.
@@ -123,7 +123,7 @@ export function allocate(rest: Rest, definition: ResourceDefinition, object: Jso
 }
 
 /** Puts an object into the namespace of the path. */
-export function placeInNamespace(object: JsonObject, definition: ResourceDefinition, namespace: string): JsonObject {
+export function placeInNamespace(object: JsonObject, definition: Pick<ResourceDefinition, 'namespaced'>, namespace: string): JsonObject {
   const own = metadataText(object, 'namespace')
   if (definition.namespaced && own !== '' && own !== namespace) throw badRequest('the namespace of the provided object does not match the namespace sent on the request')
   return definition.namespaced ? withMetadata(object, { namespace }) : withMetadata(object, { namespace: undefined })

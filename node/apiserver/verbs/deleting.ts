@@ -11,6 +11,7 @@ import type { Json, JsonObject } from '../../objects/json.ts'
 import { ApiError } from '../../client/errors.ts'
 import type { FieldError, ResourceDefinition } from '../../resources/types.ts'
 import type { StoredValue } from '../../store/types.ts'
+import { answersWithObject } from '../documents/deleted-kinds.ts'
 import { admit } from '../admission/registry.ts'
 import { readRaw } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
@@ -81,8 +82,8 @@ async function planDeletion(
     return { guards, writes: [put], answer: (revision) => ({ kind: 'object', code: 200, definition, bytes: put.value, revision }) }
   }
   const writes = options.dryRun ? [] : [{ kind: 'delete' as const, key: stored.key }, ...allocationChanges(definition, stored.key, object, undefined, () => 'again').writes]
-  // A kind with a grace period answers the object as it was last, others a Status.
-  const answer = (): Answer => (definition.gracePeriodSeconds === undefined
+  // Some kinds answer the object as it was last, others a Status.
+  const answer = (): Answer => (!answersWithObject(definition)
     ? { kind: 'value', code: 200, value: statusValue(definition, name, metadataText(object, 'uid')) }
     : { kind: 'object', code: 200, definition, bytes: putObject(stored.key, definition, marked).value, revision: stored.revision })
   return { guards, writes, answer }

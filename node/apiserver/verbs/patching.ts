@@ -1,8 +1,10 @@
 // The verb patch in its four forms: JSON patch, merge patch, strategic merge patch and server-side apply. The patch is applied
 // to this peer's copy, the result is decoded like any body, and the change goes the way of all changes.
 // Source: RFC 6902, RFC 7396; Kubernetes documentation, "Update API Objects in Place", "Server-Side Apply".
+import { ApiError } from '../../client/errors.ts'
+import { stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
-import type { JsonObject } from '../../objects/json.ts'
+import type { Json, JsonObject } from '../../objects/json.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import { decodeObjectBody, readRaw, yamlErrors } from '../bodies/body.ts'
 import type { ManagedKind } from './field-managers.ts'
@@ -11,7 +13,7 @@ import { changeObject } from './changing.ts'
 import { createDecoded } from './creating.ts'
 import { metadataText, withMetadata } from '../rest.ts'
 import type { Rest } from '../rest.ts'
-import { badRequest, failure, unsupportedMediaType } from '../status.ts'
+import { badRequest, failure, invalid, unsupportedMediaType } from '../status.ts'
 import { checkName } from './updating.ts'
 import { readWriteOptions } from './write-options.ts'
 import type { WriteOptions } from './write-options.ts'
@@ -60,7 +62,7 @@ export async function readPatch(call: Call): Promise<Patch> {
     return { type, value: raw.value, duplicates: raw.duplicates, yamlDuplicates: raw.yamlDuplicates ?? [] }
   } catch (error) {
     const why = error instanceof Error ? /json parse error: (.*) \(/s.exec(error.message)?.[1] : undefined
-    throw why === undefined ? error : badRequest(type === 'json' ? `error decoding patch: ${why}` : `error decoding patch: ${why}`)
+    throw why === undefined ? error : badRequest(`error decoding patch: ${why}`)
   }
 }
 
@@ -68,10 +70,37 @@ export async function readPatch(call: Call): Promise<Patch> {
 export async function patchValue(
   patch: Patch, old: JsonObject | undefined, kind: ManagedKind, options: WriteOptions, nowMs: number, subresource: string,
 ): Promise<{ readonly object: JsonObject; readonly warnings: readonly string[]; readonly claimed?: boolean }> {
+  if (patch.type === 'apply') checkAppliedType(patch.value, kind)
   const formed = applyForm(patch, old, kind, options, nowMs, subresource)
   if (!isObject(formed.value)) throw failure(422, 'Invalid', 'the patch does not leave an object', {})
   const repeated = options.fieldValidation === 'Ignore' ? [] : patch.yamlDuplicates ?? []
   if (options.fieldValidation === 'Strict' && repeated.length > 0) throw badRequest(`error strict decoding YAML: error converting YAML to JSON: ${yamlErrors(repeated)}`)
-  const { object, warnings } = decodeObjectBody({ value: formed.value, duplicates: patch.duplicates, exact: false }, kind, options.fieldValidation, old)
-  return { object, warnings: [...repeated, ...warnings], ...(formed.claimed ? { claimed: true } : {}) }
+  const strange = options.fieldValidation === 'Ignore' ? [] : unknownMembers(patch)
+  if (options.fieldValidation === 'Strict' && strange.length > 0) throw invalidPatch(`strict decoding error: ${strange.join(', ')}`)
+  try {
+    const { object, warnings } = decodeObjectBody({ value: formed.value, duplicates: patch.duplicates, exact: false }, kind, options.fieldValidation, old)
+    return { object, warnings: [...repeated, ...strange, ...warnings], ...(formed.claimed ? { claimed: true } : {}) }
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.code !== 400 || patch.type === 'apply') throw error
+    throw invalidPatch(error.message.replace(/^\S+ in version "[^"]*" cannot be handled as a \S+: /, ''))
+  }
+}
+
+/** What the patch leaves is no object of the kind. */
+const invalidPatch = (why: string): ApiError => invalid({ group: '', kind: '' }, '', [{ type: 'FieldValueInvalid', field: 'patch', detail: `Invalid value: ${why}` }])
+
+const operationMembers = new Set(['op', 'path', 'from', 'value'])
+
+function unknownMembers({ type, value }: Patch): readonly string[] {
+  const operations: readonly Json[] = type === 'json' && Array.isArray(value) ? value : []
+  const paths = operations.flatMap((operation, at) => Object.keys(isObject(operation) ? operation : {}).filter((name) => !operationMembers.has(name)).map((name) => `[${at}].${name}`))
+  return paths.map((path) => `json patch unknown field ${JSON.stringify(path)}`)
+}
+
+/** A configuration says of which kind it is. */
+function checkAppliedType(configuration: Json, kind: ManagedKind): void {
+  if (!isObject(configuration)) return
+  const [apiVersion, name] = [stringIn(configuration, 'apiVersion'), stringIn(configuration, 'kind')]
+  if (apiVersion === (kind.group === '' ? kind.version : `${kind.group}/${kind.version}`) && name === kind.kind) return
+  throw badRequest(`invalid object type: ${apiVersion.includes('/') ? '' : '/'}${apiVersion}, Kind=${name}`)
 }

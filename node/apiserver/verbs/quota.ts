@@ -7,10 +7,11 @@ import type { JsonObject } from '../../objects/json.ts'
 import { compareQuantities, formatQuantity, quantity } from '../../objects/quantity.ts'
 import type { Quantity } from '../../objects/quantity.ts'
 import { type Footprint, usedOf } from '../../objects/footprints.ts'
-import { isCounted, unstated, type Usage, usageOf } from '../../objects/quota.ts'
+import { isClaimCounted, isCounted, unstated, type Usage, usageOf } from '../../objects/quota.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { Call } from '../call.ts'
 import { commitGuarded, type Guard } from './committing.ts'
+import { countWithDevices } from './device-quota.ts'
 import { quotaCounts } from './quota-counts.ts'
 import { allObjects, metadataText } from '../rest.ts'
 import type { Rest } from '../rest.ts'
@@ -78,17 +79,21 @@ function conditionOf(rest: Rest, { definition, namespace, object, old }: Claim):
   const whole = difference(usageOf(group, resource, object), new Map())
   const added = old === undefined ? whole : difference(whole, usageOf(group, resource, old))
   const isPod = group === '' && resource === 'pods'
+  const isClaim = group === '' && resource === 'persistentvolumeclaims'
   let counts: ReadonlyMap<Footprint, number> | undefined
   for (const quota of quotas) {
     const hard = objectIn(quota, 'spec', 'hard')
-    if (isPod && !isCounted(quota, object)) continue
+    const isInScope = (one: JsonObject): boolean => (isPod ? isCounted(quota, one) : !isClaim || isClaimCounted(quota, one))
+    if (!isInScope(object)) continue
     if (isPod && old === undefined) requireStated(definition, object, quota)
-    // A change can bring a Pod into a quota's scope.
-    const more = isPod && old !== undefined && !isCounted(quota, old) ? whole : added
+    // A change can bring a Pod or a claim into a quota's scope.
+    const own = old !== undefined && !isInScope(old) ? whole : added
+    const withDevices = countWithDevices(rest, definition, namespace, quota, own)
+    const more = withDevices?.more ?? own
     const names = [...more.keys()].filter((name) => hard[name] !== undefined)
     if (names.length === 0) continue
     counts ??= quotaCounts(rest.storage, definition, namespace)
-    const used = usedOf(quota, counts)
+    const used = withDevices?.used ?? usedOf(quota, counts)
     const over = names.filter((name) => compareQuantities(plus(used.get(name), more.get(name)), quantity(String(hard[name]))) > 0).sort()
     if (over.length === 0) continue
     const list = (amount: (name: string) => string): string => over.map((name) => `${name}=${amount(name)}`).join(',')

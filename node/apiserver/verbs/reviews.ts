@@ -1,6 +1,7 @@
 // Questions that are asked by creating an object: may I, may he, what may I, who am I, whose token is this. Nothing is
 // stored; the answer is the object with its status. Source: API reference, authorization.k8s.io/v1, authentication.k8s.io/v1.
 import { timestamp } from '../../base/clock.ts'
+import type { TokenReader } from '../../identity/authentication.ts'
 import { grantedRules } from '../../identity/rbac.ts'
 import type { AccessAttributes, PolicyRule } from '../../identity/rbac.ts'
 import { authenticated, mastersGroup, nodeOf } from '../../identity/users.ts'
@@ -8,21 +9,23 @@ import type { User } from '../../identity/users.ts'
 import { objectIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { isObject, metadataOf } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
-import type { FieldError } from '../../resources/types.ts'
+import { accessReviewErrors } from '../../resources/access/review-checks.ts'
 import { tokenIssuer } from '../../identity/tokens.ts'
-import type { Tokens } from '../../identity/tokens.ts'
 import { decide } from '../access/authorizing.ts'
 import type { NodeView } from '../access/node-authorizing.ts'
+import { reviewedSelectors } from '../access/reviewed-selectors.ts'
 import { readObject } from '../bodies/body.ts'
 import type { BodyKind } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
-import type { Rest } from '../rest.ts'
+import { type Rest, withMetadata } from '../rest.ts'
 import { badRequest, invalid } from '../status.ts'
+import { placeInNamespace } from './creating.ts'
+import { claimFields } from './field-managers.ts'
 import { readWriteOptions } from './write-options.ts'
 
 export interface ReviewDeps {
   readonly rest: Rest
-  readonly tokens: Tokens
+  readonly tokens: TokenReader
   readonly nodeView: NodeView
 }
 
@@ -58,12 +61,14 @@ export const reviewOf = (group: string, version: string, resource: string): Revi
 export async function createReview(deps: ReviewDeps, call: Call, kind: Review, namespace: string): Promise<Answer> {
   const options = readWriteOptions(call, 'CreateOptions')
   const { object, warnings } = await readObject(call.body, kind, options.fieldValidation)
-  return { kind: 'value', code: 201, value: await kind.answer(deps, call, object, namespace), warnings }
+  const wiped = withMetadata(placeInNamespace(object, kind, namespace), { uid: undefined, creationTimestamp: undefined, deletionTimestamp: undefined, deletionGracePeriodSeconds: undefined })
+  const claimed = claimFields(kind, undefined, wiped, options, '', deps.rest.clock.wallMs())
+  return { kind: 'value', code: 201, value: await kind.answer(deps, call, claimed, namespace), warnings }
 }
 
 function withStatus(object: JsonObject, status: JsonObject): JsonObject {
   const { kind, apiVersion, metadata: _metadata, spec, ...rest } = object
-  return { kind, apiVersion, metadata: { ...metadataOf(object), creationTimestamp: null }, spec, ...rest, status }
+  return { kind, apiVersion, metadata: metadataOf(object), spec, ...rest, status }
 }
 
 function reviewedUser(object: JsonObject): User {
@@ -71,28 +76,13 @@ function reviewedUser(object: JsonObject): User {
   return { name: stringIn(spec, 'user'), groups: stringsIn(spec, 'groups') }
 }
 
-function access(deps: ReviewDeps, object: JsonObject, user: User): JsonObject {
-  const spec = objectIn(object, 'spec')
-  const asked = attributesIn(spec)
-  const errors: FieldError[] = []
-  const problem = attributeProblem(spec)
-  if (problem !== undefined) errors.push(problem)
-  if (object['kind'] !== 'SelfSubjectAccessReview' && user.name === '' && user.groups.length === 0) {
-    errors.push({ type: 'FieldValueInvalid', field: 'spec.user', detail: 'Invalid value: "": at least one of user or group must be specified' })
-  }
+function access(deps: ReviewDeps, object: JsonObject, user: User, namespace = ''): JsonObject {
+  const asked = attributesIn(objectIn(object, 'spec'))
+  const errors = accessReviewErrors(object, namespace)
   if (errors.length > 0 || asked === undefined) throw invalid({ group: authorization.group, kind: '' }, '', errors)
-  const decision = decide(user, asked, deps.rest.rbac, deps.nodeView, '')
-  return withStatus(object, { allowed: decision.allowed, ...(decision.reason === '' ? {} : { reason: decision.reason }) })
-}
-
-function attributeProblem(spec: JsonObject): FieldError | undefined {
-  const resource = isObject(spec['resourceAttributes'])
-  const path = isObject(spec['nonResourceAttributes']) ? spec['nonResourceAttributes'] : undefined
-  if (resource && path !== undefined) {
-    return { type: 'FieldValueInvalid', field: 'spec.nonResourceAttributes', detail: `Invalid value: authorization.NonResourceAttributes{Path:${JSON.stringify(stringIn(path, 'path'))}, Verb:${JSON.stringify(stringIn(path, 'verb'))}}: cannot be specified in combination with resourceAttributes` }
-  }
-  if (resource || path !== undefined) return undefined
-  return { type: 'FieldValueInvalid', field: 'spec.resourceAttributes', detail: 'Invalid value: "null": exactly one of nonResourceAttributes or resourceAttributes must be specified' }
+  const { fieldSelector, evaluationError } = reviewedSelectors(objectIn(object, 'spec', 'resourceAttributes'))
+  const decision = decide(user, asked, deps.rest.rbac, deps.nodeView, fieldSelector)
+  return withStatus(object, { allowed: decision.allowed, ...(decision.reason === '' ? {} : { reason: decision.reason }), evaluationError })
 }
 
 function attributesIn(spec: JsonObject): AccessAttributes | undefined {
@@ -105,13 +95,7 @@ function attributesIn(spec: JsonObject): AccessAttributes | undefined {
 }
 
 function localAccess(deps: ReviewDeps, _call: Call, object: JsonObject, namespace: string): JsonObject {
-  if (stringIn(object, 'spec', 'resourceAttributes', 'namespace') !== namespace) {
-    throw invalid({ group: authorization.group, kind: '' }, '', [{
-      type: 'FieldValueInvalid', field: 'spec.resourceAttributes.namespace',
-      detail: `Invalid value: ${JSON.stringify(stringIn(object, 'spec', 'resourceAttributes', 'namespace'))}: must match metadata.namespace`,
-    }])
-  }
-  return access(deps, { ...object, metadata: { ...metadataOf(object), namespace } }, reviewedUser(object))
+  return access(deps, object, reviewedUser(object), namespace)
 }
 
 function rulesReview(deps: ReviewDeps, call: Call, object: JsonObject): JsonObject {

@@ -1,7 +1,7 @@
 // The options of writes, read from the query and checked with the messages of the reference: dry runs, field managers,
 // field validation, force. Options of deletions come from a body as well and are read in deleting.ts.
 // Source: Kubernetes API reference, CreateOptions, UpdateOptions, PatchOptions.
-import { goJson } from '../../resources/field-errors.ts'
+import { goJson, goQuoted } from '../../resources/field-errors.ts'
 import type { FieldError } from '../../resources/types.ts'
 import type { Call } from '../call.ts'
 import type { FieldValidation } from '../bodies/body.ts'
@@ -53,9 +53,10 @@ function managerErrors(manager: string): readonly FieldError[] {
   if (Buffer.byteLength(manager) > maxFieldManagerBytes) {
     return [{ type: 'FieldValueTooLong', field: 'fieldManager', detail: `Too long: may not be more than ${maxFieldManagerBytes} bytes` }]
   }
-  const bad = [...manager].findIndex((character) => !/[\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.test(character))
-  if (bad < 0) return []
-  return [{ type: 'FieldValueInvalid', field: 'fieldManager', detail: `Invalid value: ${JSON.stringify(manager)}: should only contain printable characters` }]
+  return [...manager.matchAll(/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu)].map(({ 0: character, index }) => {
+    const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')
+    return { type: 'FieldValueInvalid', field: 'fieldManager', detail: `Invalid value: ${goQuoted(manager)}: invalid character U+${code} (at position ${index})` }
+  })
 }
 
 /** The manager of a client that names none: the first word of its user agent. */

@@ -37,10 +37,7 @@ function structOf(definition: Definition, isAtomic: boolean): StructShape {
         const field = definition.fields.get(name)
         return field === undefined ? undefined : shapeOfField(field)
       },
-      keyDefault: (name: string): Json | undefined => {
-        const field = definition.fields.get(name)
-        return field?.zero === 'written' && field.default === '' ? undefined : field?.default
-      },
+      keyDefault: (name: string): Json | undefined => definition.fields.get(name)?.default,
     }
     known = { atomic: { kind: 'struct', isAtomic: true, ...fields }, granular: { kind: 'struct', isAtomic: false, ...fields } }
     structs.set(definition, known)
@@ -61,7 +58,7 @@ function shapeOfType(type: FieldType, field: FieldFacts | undefined): Shape {
       const definition = definitionOfType(type)
       if (definition === undefined) return untyped
       if (definition.scalar !== undefined) return { kind: 'scalar', scalar: definition.scalar }
-      return definition.fields.size === 0 ? untyped : structOf(definition, isAtomic || definition.mapType === 'atomic')
+      return definition.fields.size === 0 ? untyped : structOf(definition, (field?.mapType ?? definition.mapType) === 'atomic')
     }
   }
 }

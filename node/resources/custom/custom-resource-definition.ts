@@ -7,11 +7,14 @@ import { cleanupFinalizer } from '../../objects/finalizers.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { name } from '../cells.ts'
 import { createdAt, defineKind } from '../kind.ts'
-import type { CustomResourceDefinition } from '../../objects/generated/apiextensions-v1.ts'
+import type { CustomResourceDefinition, CustomResourceDefinitionSpec } from '../../objects/generated/apiextensions-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 
-const defaults = (definition: JsonOf<CustomResourceDefinition>): JsonObject => mapField(definition, 'spec', (spec) => withDefaults(
-  mapField(spec, 'names', (names) => withDefaults(names, { singular: stringIn(names, 'kind').toLowerCase() || undefined, listKind: stringIn(names, 'kind') === '' ? undefined : `${stringIn(names, 'kind')}List` })),
+const withPort = (spec: JsonOf<CustomResourceDefinitionSpec>): JsonOf<CustomResourceDefinitionSpec> => mapField(spec, 'conversion', (conversion) =>
+  mapField(conversion, 'webhook', (webhook) => mapField(webhook, 'clientConfig', (client) => mapField(client, 'service', (service) => withDefaults(service, { port: 443 })))))
+
+const withNames = (definition: JsonOf<CustomResourceDefinition>): JsonOf<CustomResourceDefinition> => mapField(definition, 'spec', (spec) => withDefaults(
+  mapField(withPort(spec), 'names', (names) => withDefaults(names, { singular: stringIn(names, 'kind').toLowerCase() || undefined, listKind: stringIn(names, 'kind') === '' ? undefined : `${stringIn(names, 'kind')}List` })),
   { conversion: { strategy: 'None' } },
 ))
 
@@ -24,6 +27,9 @@ function noteStored(definition: JsonOf<CustomResourceDefinition>): JsonObject {
   const known = stringsIn(definition, 'status', 'storedVersions')
   return version === '' || known.includes(version) ? definition : withFields(definition, { status: withFields(objectIn(definition, 'status'), { storedVersions: [...known, version] }) })
 }
+
+const defaults = (definition: JsonOf<CustomResourceDefinition>): JsonObject =>
+  withNames(stringsIn(definition, 'status', 'storedVersions').length === 0 ? noteStored(definition) : definition)
 
 export const customResourceDefinitions = {
   ...defineKind({

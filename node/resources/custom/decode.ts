@@ -5,38 +5,69 @@ import { decodeTyped } from '../../objects/decode.ts'
 import type { Decoded } from '../../objects/decode.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
+import { goJson } from '../field-errors.ts'
 import { under } from './schema.ts'
 import type { Schema } from './schema.ts'
 
 const typeFields = ['apiVersion', 'kind', 'metadata']
 
+/** What decoding finds besides the object. */
+interface Findings {
+  readonly unknown: string[]
+  /** The first thing that no object can have. */
+  malformed?: string
+}
+
 /** The body without unknown fields; metadata is decoded as that of any object. */
 export function decodeCustom(body: JsonObject, schema: Schema): Decoded {
-  const { apiVersion, kind, metadata = {}, ...rest } = body
-  if (!isObject(metadata)) return { ok: false, message: 'json: cannot unmarshal into Go struct field .metadata of type v1.ObjectMeta' }
-  const decoded = decodeTyped(metadata, 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta')
-  if (!decoded.ok) return decoded
-  const unknownFields = decoded.unknownFields.map((path) => under('metadata', path))
-  return { ok: true, object: { apiVersion, kind, metadata: decoded.object, ...pruneObject(rest, schema, '', unknownFields, typeFields) }, unknownFields }
+  const { apiVersion, kind, metadata, ...rest } = body
+  const findings: Findings = { unknown: [] }
+  const object = { apiVersion, kind, metadata: decodeMetadata(metadata ?? {}, '', findings), ...pruneObject(rest, schema, '', findings) }
+  return findings.malformed === undefined ? { ok: true, object, unknownFields: findings.unknown } : { ok: false, message: findings.malformed }
 }
 
-function prune(value: Json, schema: Schema, path: string, unknown: string[]): Json {
+/** A value without the fields that its schema does not name. */
+export const prunedValue = (value: Json, schema: Schema): Json => prune(value, schema, '', { unknown: [] })
+
+/** `path` is that of the object whose metadata it is. */
+function decodeMetadata(metadata: Json, path: string, findings: Findings): Json {
+  const sort = Array.isArray(metadata) ? 'array' : typeof metadata
+  const decoded: Decoded = isObject(metadata)
+    ? decodeTyped(metadata, 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta')
+    : { ok: false, message: `json: cannot unmarshal ${sort} into Go value of type v1.ObjectMeta` }
+  if (!decoded.ok) {
+    findings.malformed ??= path === '' ? decoded.message : `${path}.metadata: Invalid value: ${goJson(metadata)}: ${decoded.message}`
+    return metadata
+  }
+  findings.unknown.push(...decoded.unknownFields.map((field) => under(path, `metadata.${field}`)))
+  return decoded.object
+}
+
+function prune(value: Json, schema: Schema, path: string, findings: Findings): Json {
   if (Array.isArray(value)) {
     const { items } = schema
-    return items === undefined ? value : value.map((item, at) => prune(item, items, `${path}[${at}]`, unknown))
+    return items === undefined ? value : value.map((item, at) => prune(item, items, `${path}[${at}]`, findings))
   }
-  return isObject(value) && schema.type !== 'array' ? pruneObject(value, schema, path, unknown, schema.isEmbedded ? typeFields : []) : value
+  return isObject(value) && schema.type !== 'array' ? pruneObject(value, schema, path, findings) : value
 }
 
-function pruneObject(value: JsonObject, schema: Schema, path: string, unknown: string[], known: readonly string[]): JsonObject {
+/** A field of an embedded object that every object has. */
+function decodeTypeField(name: string, value: Json, path: string, findings: Findings): Json {
+  if (name === 'metadata') return decodeMetadata(value ?? {}, path, findings)
+  if (typeof value !== 'string') findings.malformed ??= `${under(path, name)}: Invalid value: ${goJson(value)}: must be a string`
+  return value
+}
+
+function pruneObject(value: JsonObject, schema: Schema, path: string, findings: Findings): JsonObject {
   const kept: (readonly [string, Json])[] = []
   for (const name of Object.keys(value).sort()) {
     const inner = value[name]
     const at = schema.properties.get(name) ?? schema.additional
     if (inner === undefined) continue
-    if (at !== undefined) kept.push([name, prune(inner, at, under(path, name), unknown)])
-    else if (schema.keepsUnknown || known.includes(name)) kept.push([name, inner])
-    else unknown.push(under(path, name))
+    if (schema.isEmbedded && typeFields.includes(name)) kept.push([name, decodeTypeField(name, inner, path, findings)])
+    else if (at !== undefined) kept.push([name, prune(inner, at, under(path, name), findings)])
+    else if (schema.keepsUnknown) kept.push([name, inner])
+    else findings.unknown.push(under(path, name))
   }
   return Object.fromEntries(kept)
 }

@@ -97,11 +97,15 @@ function keepMetadataOfStatus(object: JsonObject, old: JsonObject | undefined, c
   return withFields(object, { metadata: withFields(metadataOf(old), { managedFields: metadataOf(object).managedFields }) })
 }
 
+/** A Scale has 32 bits for them. */
+const replicasMost = 2 ** 31 - 1
+
 function validateScale(errors: FieldErrors, object: JsonObject, scale: JsonOf<CustomResourceSubresourceScale>): void {
   for (const field of ['specReplicasPath', 'statusReplicasPath'] as const) {
     const path = stringIn(scale, field)
     const replicas = numberIn(object, ...path.split('.').slice(1))
     if (replicas !== undefined && replicas < 0) errors.invalid(path, replicas, 'should be a non-negative integer')
+    if (replicas !== undefined && replicas > replicasMost) errors.invalid(path, replicas, `should be less than or equal to ${replicasMost}`)
   }
 }
 

@@ -8,3 +8,9 @@ export const ruleEstimateMost = 10_000_000
 export const schemaEstimateMost = 100_000_000
 /** Patterns, and expressions about requests, that are kept compiled; with one more they are all made anew. */
 export const patternsMost = 1_000
+
+/** Characters of the warning of a deprecated version; a definition with more is refused. */
+export const deprecationWarningMost = 256
+
+/** Fields of a version by which lists can be filtered; a definition with more is refused. */
+export const selectableFieldsMost = 8

@@ -74,6 +74,12 @@ function compile(root: Schema): CompiledRules {
 /** What is wrong with the rules of a schema, for whoever checks its definition. Paths are those of the definition. */
 export const ruleProblems = (root: Schema): readonly RuleProblem[] => compile(root).problems
 
+/** Of each rule that can be read, whether it looks at the old value, and where that is lost. */
+export function rulesUsingOld(root: Schema): readonly (Pick<ReadRule, 'rule' | 'usesOld'> & Pick<Standing, 'path' | 'lostIn'>)[] {
+  const { rules } = compile(root)
+  return placesOfRules(root, { path: '', times: 1 }).flatMap(({ schema, path, lostIn }) => (rules.get(schema) ?? []).map(({ rule, usesOld }) => ({ rule, usesOld, path, lostIn })))
+}
+
 /** What the rules of a definition may cost, if that is too much: for each rule, and for all together. */
 export interface CostProblems {
   readonly rules: readonly (RuleCost & { readonly problem: string })[]
@@ -103,17 +109,23 @@ function beyond(name: string, cost: number, most: number): string {
 interface Standing {
   readonly path: string
   readonly times: number | undefined
+  /** The first list on the way whose items have no keys, so that no item is known again after an update. */
+  readonly lostIn?: string | undefined
 }
 
 interface Place extends Standing {
   readonly schema: Schema
 }
 
-function placesOfRules(schema: Schema, { path, times }: Standing): readonly Place[] {
+function placesOfRules(schema: Schema, { path, times, lostIn }: Standing): readonly Place[] {
   const most = schema.type === 'array' ? numberIn(schema.source, 'maxItems') : schema.additional === undefined ? 1 : numberIn(schema.source, 'maxProperties')
-  const inner = (step: string): Standing => ({ path: path + step, times: times === undefined || most === undefined ? undefined : times * Math.max(0, most) })
+  const inner = (step: string): Standing => ({
+    path: path + step,
+    times: times === undefined || most === undefined ? undefined : times * Math.max(0, most),
+    lostIn: lostIn ?? (step === '.items' && schema.listType !== 'map' ? path : undefined),
+  })
   return [
-    ...(schema.rules.length === 0 ? [] : [{ schema, path, times }]),
+    ...(schema.rules.length === 0 ? [] : [{ schema, path, times, lostIn }]),
     ...[...schema.properties].flatMap(([name, property]) => placesOfRules(property, inner(`.properties[${name}]`))),
     ...(schema.additional === undefined ? [] : placesOfRules(schema.additional, inner('.additionalProperties'))),
     ...(schema.items === undefined ? [] : placesOfRules(schema.items, inner('.items'))),
@@ -155,7 +167,7 @@ export function validateRules(errors: FieldErrors, object: JsonObject, old: Json
   const { rules } = compile(root)
   if (rules.size === 0) return
   if (errors.list().some((error) => blocking.includes(error.type))) {
-    errors.invalid('<nil>', 'null', 'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation')
+    errors.invalid('<nil>', null, 'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation')
     return
   }
   const budget = { left: requestCostMost }
@@ -189,7 +201,8 @@ function ask(errors: FieldErrors, { rule, expression, usesOld, message }: ReadRu
   if (usesOld && before === undefined && !rule.hasOptionalOldSelf) return
   if (!usesOld && before !== undefined && isEqual(value, before)) return
   const place = (path + rule.fieldPath).replace(/^\./, '')
-  const shown = schema.type ?? 'object'
+  const type = schema.type ?? ''
+  const shown = typeof value === 'object' ? type : value
   const evaluate = (asked: Compiled): Value => {
     const self = celValue(value, schema)
     const previous = before === undefined ? undefined : celValue(before, schema)
@@ -205,7 +218,7 @@ function ask(errors: FieldErrors, { rule, expression, usesOld, message }: ReadRu
   } catch (error) {
     if (!(error instanceof CelError)) throw error
     const isSpent = error instanceof CostExceeded && budget.left < 0
-    errors.invalid(place, shown, isSpent
+    errors.invalid(place, type, isSpent
       ? 'validation failed due to running out of cost budget, no further validation rules will be run'
       : error instanceof CostExceeded
         ? `'${error.message}': no further validation rules will be run due to call cost exceeds limit for rule: ${rule.rule}`
@@ -226,7 +239,7 @@ function said(message: Compiled | undefined, evaluate: (asked: Compiled) => Valu
   }
 }
 
-function refuse(errors: FieldErrors, reason: string, path: string, shown: string, message: string): void {
+function refuse(errors: FieldErrors, reason: string, path: string, shown: Json, message: string): void {
   switch (reason) {
     case 'FieldValueForbidden': return errors.forbidden(path, message)
     case 'FieldValueRequired': return errors.required(path, message)

@@ -1,142 +1,189 @@
-// Whether a schema is structural: every field says its type once, and what a value must be besides is said without types. Only such a
-// schema tells which fields to keep, what to fill in and how to merge.
-// Source: Kubernetes documentation, "CustomResourceDefinitions", specifying a structural schema.
-import { has, isTrue, listIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
+// Whether the schema of a version can be taken: it says only what is supported, its lists, defaults and rules make sense, and it is
+// structural (structural-checks.ts). Source: Kubernetes documentation, "CustomResourceDefinitions", validation.
+import { has, isEqual, isTrue, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
-import type { Json } from '../../objects/json.ts'
-import { FieldErrors, verbatim } from '../field-errors.ts'
-import { patternError } from './formats.ts'
-import { costProblems, ruleProblems } from './rules.ts'
-import type { RuleProblem } from './rules.ts'
-import { readSchema, schemaTypes } from './schema.ts'
-import type { Rule } from './schema.ts'
-import { validateSchema } from './validate.ts'
-import type { JSONSchemaProps } from '../../objects/generated/apiextensions-v1.ts'
+import type { JSONSchemaProps, ValidationRule } from '../../objects/generated/apiextensions-v1.ts'
+import type { Json, JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import { FieldErrors } from '../field-errors.ts'
+import { prunedValue } from './decode.ts'
+import { followPath } from './field-paths.ts'
+import { costProblems, ruleProblems, rulesUsingOld } from './rules.ts'
+import { readSchema, schemaTypes } from './schema.ts'
+import type { Rule, Schema } from './schema.ts'
+import { checkStructure, junctionsOf, propertiesOf, requireType } from './structural-checks.ts'
+import { validateSchema } from './validate.ts'
 
-/** What a missing type is called where the schema stands. */
-type Place = 'at the root' | 'for specified object fields' | 'for specified array items' | 'for specified additional properties'
+type Props = JsonOf<JSONSchemaProps>
 
+const [listType, mapType, mapKeys] = ['x-kubernetes-list-type', 'x-kubernetes-map-type', 'x-kubernetes-list-map-keys'] as const
 const ruleReasons = ['FieldValueDuplicate', 'FieldValueForbidden', 'FieldValueInvalid', 'FieldValueRequired']
+const unsupported = ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref'] as const
+
+/** What the root may say if the status is written apart, as the reference names it and as a schema does. */
+const besideStatus = new Map(Object.entries({
+  Description: 'description', Type: 'type', Format: 'format', Title: 'title', Maximum: 'maximum', ExclusiveMaximum: 'exclusiveMaximum', Minimum: 'minimum',
+  ExclusiveMinimum: 'exclusiveMinimum', MaxLength: 'maxLength', MinLength: 'minLength', Pattern: 'pattern', MaxItems: 'maxItems', MinItems: 'minItems',
+  UniqueItems: 'uniqueItems', MultipleOf: 'multipleOf', Required: 'required', Items: 'items', Properties: 'properties', ExternalDocs: 'externalDocs',
+  Example: 'example', XPreserveUnknownFields: 'x-kubernetes-preserve-unknown-fields', XValidations: 'x-kubernetes-validations',
+}))
+
+/** A schema and all inside it, each with its path; the inner ones first. */
+export function* schemasIn(schema: Props, path: string): Generator<readonly [Props, string]> {
+  if (isObject(schema.additionalProperties)) yield* schemasIn(schema.additionalProperties, `${path}.additionalProperties`)
+  for (const [name, property] of propertiesOf(schema)) yield* schemasIn(property, `${path}.properties[${name}]`)
+  for (const [step, inner] of junctionsOf(schema)) yield* schemasIn(inner, `${path}.${step}`)
+  if (isObject(schema.items)) yield* schemasIn(schema.items, `${path}.items`)
+  yield [schema, path]
+}
+
+const isUnreadable = (schema: Props): boolean =>
+  unsupported.some((field) => has(schema, field)) || Array.isArray(schema.items) || schema['x-kubernetes-preserve-unknown-fields'] === false
 
 /** Adds what is wrong with the schema of a version. */
-export function checkSchema(errors: FieldErrors, schema: JsonOf<JSONSchemaProps>, path: string): void {
+export function checkSchema(errors: FieldErrors, schema: Props, path: string, hasStatus: boolean): void {
   const before = errors.count()
-  checkNode(errors, schema, path, 'at the root')
-  checkMetadata(errors, schema, path)
-  if (errors.count() > before) return
-  const root = readSchema(schema)
-  const placeOf = ({ path: place, rule, field }: Pick<RuleProblem, 'path' | 'rule' | 'field'>): string => {
-    const at = listIn(schemaAt(schema, place), 'x-kubernetes-validations').findIndex((one) => stringIn(one, 'rule') === rule.rule)
-    return `${path}${place}.x-kubernetes-validations[${at}].${field}`
+  const all = [...schemasIn(schema, path)]
+  if (hasStatus) checkBesideStatus(errors, schema, path)
+  if (isTrue(schema, 'nullable')) errors.forbidden(`${path}.nullable`, 'nullable cannot be true at the root')
+  const structural = new FieldErrors()
+  const isReadable = !all.some(([one]) => isUnreadable(one) || has(one, '$schema'))
+  if (isReadable) checkStructure(structural, schema, path)
+  errors.addAll(structural.sorted())
+  const isStructural = isReadable && structural.count() === 0
+  if (isStructural) for (const [one, place] of all) checkDefault(errors, one, place)
+  const beforeNodes = errors.count()
+  for (const [one, place] of all) checkNode(errors, one, place)
+  if (isStructural && errors.count() === beforeNodes) checkExpressions(errors, readSchema(schema), path)
+  if (!isReadable && errors.count() === before) errors.invalid(path, '', "OpenAPIV3Schema 'schema' is not supported")
+}
+
+function checkBesideStatus(errors: FieldErrors, schema: Props, path: string): void {
+  const type = stringIn(schema, 'type')
+  const allowed = new Set(besideStatus.values())
+  if (type !== '' && type !== 'object') {
+    errors.invalid(`${path}.type`, type, 'only "object" is allowed as the type at the root of the schema if the status subresource is enabled')
+  } else if (Object.keys(schema).some((field) => !allowed.has(field))) {
+    errors.invalidUnshown(path, `only [${[...besideStatus.keys()].join(' ')}] fields are allowed at the root of the schema if the status subresource is enabled`)
   }
-  for (const found of ruleProblems(root)) errors.invalid(placeOf(found), verbatim(goRule(found.rule)), found.problem)
+}
+
+function checkNode(errors: FieldErrors, schema: Props, path: string): void {
+  const type = stringIn(schema, 'type')
+  if (type !== '' && !schemaTypes.some((known) => known === type)) errors.notSupported(`${path}.type`, type, schemaTypes)
+  for (const field of unsupported) if (has(schema, field)) errors.forbidden(`${path}.${field}`, `${field} is not supported`)
+  if (type === 'null') errors.forbidden(`${path}.type`, 'type cannot be set to null, use nullable as an alternative')
+  if (Array.isArray(schema.items)) errors.forbidden(`${path}.items`, 'items must be a schema object and not an array')
+  if (isTrue(schema, 'uniqueItems')) errors.forbidden(`${path}.uniqueItems`, 'uniqueItems cannot be set to true since the runtime complexity becomes quadratic')
+  if (has(schema, 'additionalProperties') && schema.additionalProperties !== true && propertiesOf(schema).length > 0) {
+    errors.forbidden(`${path}.additionalProperties`, 'additionalProperties and properties are mutual exclusive')
+  }
+  if (schema['x-kubernetes-preserve-unknown-fields'] === false) errors.invalid(`${path}.x-kubernetes-preserve-unknown-fields`, false, 'must be true or undefined')
+  if (has(schema, mapType)) {
+    requireType(errors, schema, path, 'object', `${mapType} is specified`)
+    errors.among(`${path}.${mapType}`, stringIn(schema, mapType), ['atomic', 'granular'])
+  }
+  checkList(errors, schema, path)
+  for (const [at, rule] of objectsIn(schema, 'x-kubernetes-validations').entries()) checkRule(errors, rule, schema, `${path}.x-kubernetes-validations[${at}]`)
+}
+
+function checkList(errors: FieldErrors, schema: Props, path: string): void {
+  const sort = stringIn(schema, listType)
+  const items: Props = isObject(schema.items) ? schema.items : {}
+  if (has(schema, listType)) {
+    requireType(errors, schema, path, 'array', `${listType} is specified`)
+    if (sort === 'set' && stringIn(schema, 'type') === 'array') checkSetItems(errors, items, `${path}.items`)
+    errors.among(`${path}.${listType}`, sort, ['atomic', 'set', 'map'])
+  }
+  if (has(schema, mapKeys) && sort !== 'map') {
+    const message = `must be map if ${mapKeys} is non-empty`
+    if (has(schema, listType)) errors.invalid(`${path}.${listType}`, sort, message)
+    else errors.required(`${path}.${listType}`, message)
+  }
+  if (sort === 'map') checkKeys(errors, schema, items, path)
+  if ((sort === 'set' || sort === 'map') && isTrue(items, 'nullable')) errors.forbidden(`${path}.items.nullable`, `cannot be nullable when ${listType} is ${sort}`)
+  if (sort !== 'map') return
+  const properties = new Map(propertiesOf(items))
+  for (const key of stringsIn(schema, mapKeys).filter((name) => properties.has(name))) {
+    const [property, place] = [properties.get(key), `${path}.items.properties[${key}]`]
+    const isAlwaysThere = has(property, 'default') || stringsIn(items, 'required').includes(key)
+    if (!isAlwaysThere) errors.required(`${place}.default`, `this property is in ${mapKeys}, so it must have a default or be a required property`)
+    if (isTrue(property, 'nullable')) errors.forbidden(`${place}.nullable`, `this property is in ${mapKeys}, so it cannot be nullable`)
+  }
+}
+
+function checkSetItems(errors: FieldErrors, items: Props, path: string): void {
+  const message = `must be atomic as item of a list with ${listType}=set`
+  const type = stringIn(items, 'type')
+  if (type === 'array' && has(items, listType) && items[listType] !== 'atomic') errors.invalid(`${path}.${listType}`, items[listType], message)
+  if (type === 'object' && items[mapType] !== 'atomic') errors.invalid(`${path}.${mapType}`, items[listType], message)
+}
+
+function checkKeys(errors: FieldErrors, schema: Props, items: Props, path: string): void {
+  const keys = stringsIn(schema, mapKeys)
+  if (keys.length === 0) errors.required(`${path}.${mapKeys}`, `must not be empty if ${listType} is map`)
+  if (schema.items === undefined) errors.required(`${path}.items`, `must have a schema if ${listType} is map`)
+  if (!isObject(schema.items)) return
+  if (stringIn(items, 'type') !== 'object') {
+    errors.invalid(`${path}.items.type`, stringIn(items, 'type'), `must be object if parent array's ${listType} is map`)
+    return
+  }
+  const properties = new Map(propertiesOf(items))
+  const seen = new Set<string>()
+  for (const key of keys) {
+    const isComposite = ['array', 'object'].includes(stringIn(properties.get(key), 'type'))
+    if (!properties.has(key)) errors.invalid(`${path}.${mapKeys}`, keys, 'entries must all be names of item properties')
+    if (isComposite) errors.invalid(`${path}.items.properties[${key}].type`, 'object', `must be a scalar type if parent array's ${listType} is map`)
+    if (seen.has(key)) errors.invalid(`${path}.${mapKeys}`, keys, 'must not contain duplicate entries')
+    seen.add(key)
+  }
+}
+
+const hasLines = (text: string): boolean => /[\n\r]/.test(text)
+const isBlank = (text: string): boolean => text !== '' && text.trim() === ''
+
+function checkRule(errors: FieldErrors, rule: JsonOf<ValidationRule>, schema: Props, path: string): void {
+  const [text, message, fieldPath] = [stringIn(rule, 'rule').trim(), stringIn(rule, 'message'), stringIn(rule, 'fieldPath')]
+  if (text === '') errors.required(`${path}.rule`, 'rule is not specified')
+  else if (isBlank(message)) errors.invalid(`${path}.message`, message, 'must be non-empty if specified')
+  else if (hasLines(message.trim())) errors.invalid(`${path}.message`, message, 'must not contain line breaks')
+  else if (hasLines(text) && message === '') errors.required(`${path}.message`, 'message must be specified if rule contains line breaks')
+  if (isBlank(stringIn(rule, 'messageExpression'))) errors.required(`${path}.messageExpression`, 'messageExpression must be non-empty if specified')
+  if (has(rule, 'reason')) errors.among(`${path}.reason`, stringIn(rule, 'reason'), ruleReasons)
+  if (isBlank(fieldPath)) errors.invalid(`${path}.fieldPath`, fieldPath, 'must be non-empty if specified')
+  if (hasLines(fieldPath)) errors.invalid(`${path}.fieldPath`, fieldPath, 'must not contain line breaks')
+  if (fieldPath !== '' && 'problem' in followPath(readSchema(schema), fieldPath)) errors.invalid(`${path}.fieldPath`, fieldPath, 'must be a valid path')
+}
+
+/** As the reference prints it. */
+const shownRule = ({ rule, message, messageExpression, fieldPath, source }: Rule): JsonObject => ({
+  Rule: rule, Message: message, MessageExpression: messageExpression, Reason: source.reason ?? null, FieldPath: fieldPath, OptionalOldSelf: source.optionalOldSelf ?? null,
+})
+
+function checkExpressions(errors: FieldErrors, root: Schema, path: string): void {
+  const placeOf = (found: { readonly path: string; readonly rule: Rule }, field: string): string => `${path}${found.path}.x-kubernetes-validations[${found.rule.at}].${field}`
+  for (const found of ruleProblems(root)) errors.invalid(placeOf(found, found.field), shownRule(found.rule), found.problem)
+  for (const found of rulesUsingOld(root)) {
+    const { optionalOldSelf } = found.rule.source
+    if (!found.usesOld && optionalOldSelf !== undefined) errors.invalid(placeOf(found, 'optionalOldSelf'), optionalOldSelf, 'may not be set if oldSelf is not used in rule')
+    if (found.usesOld && found.lostIn !== undefined) {
+      errors.invalid(placeOf(found, 'rule'), found.rule.rule, `oldSelf cannot be used on the uncorrelatable portion of the schema within ${path}${found.lostIn}`)
+    }
+  }
   const { rules, whole } = costProblems(root)
-  for (const rule of rules) errors.forbidden(placeOf(rule), rule.problem)
+  for (const found of rules) errors.forbidden(placeOf(found, found.field), found.problem)
   if (whole === undefined) return
-  for (const rule of whole.dearest) errors.forbidden(placeOf(rule), 'contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema')
+  for (const found of whole.dearest) errors.forbidden(placeOf(found, found.field), 'contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema')
   errors.forbidden(path, whole.problem)
 }
 
-/** The part of a schema that a path such as `.properties[spec].items` names. */
-function schemaAt(schema: JsonOf<JSONSchemaProps>, path: string): Json | undefined {
-  const steps = path.match(/\.(properties\[[^\]]*\]|items|additionalProperties)/g) ?? []
-  return steps.reduce<Json | undefined>((at, step) => {
-    const name = /\[(.*)\]$/.exec(step)?.[1]
-    return name === undefined ? objectIn(at, step.slice(1)) : objectIn(at, 'properties', name)
-  }, schema)
-}
-
-const goRule = (rule: Rule): string =>
-  `apiextensions.ValidationRule{Rule:${JSON.stringify(rule.rule)}, Message:${JSON.stringify(rule.message)}, MessageExpression:${JSON.stringify(rule.messageExpression)}, Reason:(*apiextensions.FieldValueErrorReason)(nil), FieldPath:${JSON.stringify(rule.fieldPath)}, OptionalOldSelf:(*bool)(nil)}`
-
-/** The type, name and labels of objects are those of all objects; a schema may only narrow the name. */
-function checkMetadata(errors: FieldErrors, schema: JsonOf<JSONSchemaProps>, path: string): void {
-  const fields = Object.keys(objectIn(schema, 'properties', 'metadata', 'properties'))
-  if (fields.some((field) => field !== 'name' && field !== 'generateName')) {
-    errors.forbidden(`${path}.properties[metadata]`, 'must not specify anything other than name and generateName, but metadata is implicitly specified')
-  }
-}
-
-function checkNode(errors: FieldErrors, schema: JsonOf<JSONSchemaProps>, path: string, place: Place): void {
-  if (has(schema, '$ref')) {
-    errors.forbidden(`${path}.$ref`, '$ref is not supported')
-    return
-  }
-  for (const junction of ['allOf', 'anyOf', 'oneOf'] as const) objectsIn(schema, junction).forEach((inner, at) => checkPlain(errors, inner, `${path}.${junction}[${at}]`, isTrue(schema, 'x-kubernetes-int-or-string')))
-  if (isObject(schema.not)) checkPlain(errors, schema.not, `${path}.not`, false)
-  checkType(errors, schema, path, place)
-  if (isTrue(schema, 'uniqueItems')) errors.forbidden(`${path}.uniqueItems`, 'uniqueItems cannot be set to true since the runtime complexity becomes quadratic')
-  const pattern = stringIn(schema, 'pattern')
-  const wrong = pattern === '' ? undefined : patternError(pattern)
-  if (wrong !== undefined) errors.invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${wrong}`)
-  if (schema['x-kubernetes-preserve-unknown-fields'] === false) errors.invalid(`${path}.x-kubernetes-preserve-unknown-fields`, false, 'must be true or undefined')
-  checkObject(errors, schema, path)
-  checkList(errors, schema, path)
-  checkRules(errors, schema, path)
-  if (schema.default !== undefined) checkDefault(errors, schema, schema.default, path)
-}
-
-function checkType(errors: FieldErrors, schema: JsonOf<JSONSchemaProps>, path: string, place: Place): void {
-  const type = stringIn(schema, 'type')
-  if (type === '') {
-    if (isTrue(schema, 'x-kubernetes-int-or-string')) return
-    if (place === 'at the root' || !isTrue(schema, 'x-kubernetes-preserve-unknown-fields')) errors.required(`${path}.type`, `must not be empty ${place}`)
-  } else if (!schemaTypes.some((known) => known === type)) errors.notSupported(`${path}.type`, type, schemaTypes)
-  else if (place === 'at the root' && type !== 'object') errors.invalid(`${path}.type`, type, 'must be object at the root')
-}
-
-function checkObject(errors: FieldErrors, schema: JsonOf<JSONSchemaProps>, path: string): void {
-  const properties = objectIn(schema, 'properties')
-  const names = Object.keys(properties)
-  const { additionalProperties } = schema
-  if (isObject(additionalProperties) && names.length > 0) errors.forbidden(`${path}.additionalProperties`, 'additionalProperties and properties are mutual exclusive')
-  else if (isObject(additionalProperties)) checkNode(errors, additionalProperties, `${path}.additionalProperties`, 'for specified additional properties')
-  for (const [name, property] of Object.entries(properties)) if (isObject(property)) checkNode(errors, property, `${path}.properties[${name}]`, 'for specified object fields')
-  if (isTrue(schema, 'x-kubernetes-embedded-resource') && names.length === 0 && !isTrue(schema, 'x-kubernetes-preserve-unknown-fields')) {
-    errors.required(`${path}.properties`, 'must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields')
-  }
-}
-
-function checkList(errors: FieldErrors, schema: JsonOf<JSONSchemaProps>, path: string): void {
-  const { items } = schema
-  const listType = stringIn(schema, 'x-kubernetes-list-type')
-  if (stringIn(schema, 'type') === 'array' && items === undefined) errors.required(`${path}.items`, 'must be specified')
-  if (Array.isArray(items)) errors.forbidden(`${path}.items`, 'items must be a schema object and not an array')
-  if (isObject(items)) checkNode(errors, items, `${path}.items`, 'for specified array items')
-  if (listType === 'set' && stringIn(items, 'type') === 'object' && stringIn(items, 'x-kubernetes-map-type') !== 'atomic') {
-    errors.invalid(`${path}.items.x-kubernetes-map-type`, 'null', 'must be atomic as item of a list with x-kubernetes-list-type=set')
-  }
-  if (listType !== 'map') return
-  const keys = stringsIn(schema, 'x-kubernetes-list-map-keys')
-  if (keys.length === 0) errors.required(`${path}.x-kubernetes-list-map-keys`, 'must not be empty if x-kubernetes-list-type is map')
-  for (const [at, key] of keys.entries()) {
-    const property = objectIn(items, 'properties')[key]
-    if (property === undefined) errors.invalid(`${path}.x-kubernetes-list-map-keys[${at}]`, key, 'entries must all be names of item properties')
-    else if (!has(property, 'default') && !stringsIn(items, 'required').includes(key)) {
-      errors.required(`${path}.items.properties[${key}].default`, 'this property is in x-kubernetes-list-map-keys, so it must have a default or be a required property')
-    }
-  }
-}
-
-function checkRules(errors: FieldErrors, schema: JsonOf<JSONSchemaProps>, path: string): void {
-  for (const [at, rule] of objectsIn(schema, 'x-kubernetes-validations').entries()) {
-    const place = `${path}.x-kubernetes-validations[${at}]`
-    if (stringIn(rule, 'rule').trim() === '') errors.required(`${place}.rule`, 'rule is not specified')
-    if (has(rule, 'reason') && !ruleReasons.includes(stringIn(rule, 'reason'))) errors.notSupported(`${place}.reason`, stringIn(rule, 'reason'), ruleReasons)
-  }
-}
-
-/** Inside allOf and the like there are checks only; types and defaults belong to the field itself. */
-function checkPlain(errors: FieldErrors, schema: JsonOf<JSONSchemaProps>, path: string, mayHaveType: boolean): void {
-  if (has(schema, 'type') && !mayHaveType) errors.forbidden(`${path}.type`, 'must be empty to be structural')
-  for (const field of ['default', 'additionalProperties', 'nullable'] as const) if (has(schema, field) && schema[field] !== false) errors.forbidden(`${path}.${field}`, 'must be undefined to be structural')
-  for (const [name, property] of Object.entries(objectIn(schema, 'properties'))) if (isObject(property)) checkPlain(errors, property, `${path}.properties[${name}]`, false)
-  if (isObject(schema.items)) checkPlain(errors, schema.items, `${path}.items`, false)
-}
-
-function checkDefault(errors: FieldErrors, schema: JsonOf<JSONSchemaProps>, value: Json, path: string): void {
+function checkDefault(errors: FieldErrors, source: Props, path: string): void {
+  const value: Json | undefined = source.default
+  if (value === undefined) return
+  const schema = readSchema(source)
+  const isMetadata = path.includes('.properties[metadata]')
+  if (!isMetadata && !isEqual(prunedValue(value, schema), value)) errors.invalid(`${path}.default`, value, 'must not have unknown fields')
   const found = new FieldErrors()
-  validateSchema(found, { value, path: '' }, readSchema(schema))
+  validateSchema(found, { value, path: '' }, schema)
   errors.addAll(found.under(`${path}.default`))
 }

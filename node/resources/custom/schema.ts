@@ -20,6 +20,9 @@ export interface Rule {
   readonly fieldPath: string
   /** The rule is evaluated at a creation as well, with an optional old value. */
   readonly hasOptionalOldSelf: boolean
+  /** Its index among the rules of its schema. */
+  readonly at: number
+  readonly source: JsonOf<ValidationRule>
 }
 
 export interface Schema {
@@ -70,10 +73,10 @@ export function readSchema(source: JsonOf<JSONSchemaProps>): Schema {
   }
 }
 
-function readRule(source: JsonOf<ValidationRule>): Rule {
+function readRule(source: JsonOf<ValidationRule>, at: number): Rule {
   return {
     rule: stringIn(source, 'rule'), message: stringIn(source, 'message'), messageExpression: stringIn(source, 'messageExpression'), reason: stringIn(source, 'reason'),
-    fieldPath: stringIn(source, 'fieldPath'), hasOptionalOldSelf: isTrue(source, 'optionalOldSelf'),
+    fieldPath: stringIn(source, 'fieldPath'), hasOptionalOldSelf: isTrue(source, 'optionalOldSelf'), at, source,
   }
 }
 

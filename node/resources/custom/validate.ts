@@ -4,8 +4,10 @@
 import { isEqual, numberIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
-import { FieldErrors, verbatim } from '../field-errors.ts'
-import { hasFormat, matchesPattern } from './formats.ts'
+import { dns1035Label, pathSegment } from '../../objects/names.ts'
+import { validateMetadata } from '../metadata.ts'
+import { FieldErrors } from '../field-errors.ts'
+import { hasFormat, isKnownFormat, matchesPattern } from './formats.ts'
 import { readSchema, required, under } from './schema.ts'
 import type { Schema } from './schema.ts'
 import type { JSONSchemaProps } from '../../objects/generated/apiextensions-v1.ts'
@@ -32,10 +34,12 @@ export function validateSchema(errors: FieldErrors, { value, path, old }: Placed
   const wanted = schema.isIntOrString ? 'integer,string' : schema.type
   const given = typeName(value)
   const isFitting = wanted === undefined || wanted.split(',').includes(given) || (wanted === 'number' && given === 'integer')
-  if (!isFitting) {
-    errors.typeInvalid(path, given, `${path} in body must be of type ${wanted}: ${JSON.stringify(given)}`)
-    return
-  }
+  const format = stringIn(schema.source, 'format')
+  // Of a number that should be a text of some format, the reference names the format and Go's type.
+  const isByFormat = typeof value === 'number' && wanted === 'string' && format !== '' && isKnownFormat(wanted, format)
+  const [named, shown] = isByFormat ? [format, given === 'integer' ? 'int64' : 'float64'] : [wanted, given]
+  if (!isFitting) errors.typeInvalid(path, shown, `${path} in body must be of type ${named}: ${JSON.stringify(shown)}`)
+  if (!isFitting && value === null) return
   validateJunctions(errors, { value, path, old }, schema.source)
   if (typeof value === 'string') validateText(errors, value, path, schema.source)
   if (typeof value === 'number') validateNumber(errors, value, path, schema.source)
@@ -48,7 +52,7 @@ function validateText(errors: FieldErrors, value: string, path: string, source: 
   const [most, least] = [numberIn(source, 'maxLength'), numberIn(source, 'minLength')]
   const length = [...value].length
   const pattern = stringIn(source, 'pattern')
-  if (most !== undefined && length > most) errors.tooLong(path, `may not be more than ${most} bytes`)
+  if (most !== undefined && length > most) errors.tooManyBytes(path, most)
   else if (least !== undefined && length < least) errors.invalid(path, value, `${path} in body should be at least ${least} chars long`)
   else if (pattern !== '' && !matchesPattern(value, pattern)) errors.invalid(path, value, `${path} in body should match '${pattern}'`)
   const format = stringIn(source, 'format')
@@ -94,11 +98,26 @@ function validateObject(errors: FieldErrors, value: JsonObject, path: string, ol
   if (most !== undefined && names.length > most) errors.tooMany(path, names.length, most)
   if (least !== undefined && names.length < least) errors.invalid(path, names.length, `${path} in body should have at least ${least} properties`)
   for (const name of required(schema)) if (value[name] === undefined) errors.required(under(path, name))
-  if (schema.isEmbedded) for (const name of ['apiVersion', 'kind']) if (stringIn(value, name) === '') errors.required(under(path, name), 'must not be empty')
+  if (schema.isEmbedded) validateEmbedded(errors, value, path)
   for (const [name, inner] of Object.entries(value)) {
     const property = schema.properties.get(name) ?? schema.additional
     if (property !== undefined && inner !== undefined) validateSchema(errors, { value: inner, path: under(path, name), old: isObject(old) ? old[name] : undefined }, property)
   }
+}
+
+/** An object of the API inside another has a type, and metadata that any object could have; it needs no name. */
+function validateEmbedded(errors: FieldErrors, value: JsonObject, path: string): void {
+  const [apiVersion, kind] = [stringIn(value, 'apiVersion'), stringIn(value, 'kind')]
+  for (const name of ['apiVersion', 'kind']) {
+    if (value[name] === undefined) errors.required(under(path, name))
+    else if (value[name] === '') errors.invalid(under(path, name), '', 'must not be empty')
+  }
+  if (apiVersion.split('/').length > 2) errors.invalid(under(path, 'apiVersion'), apiVersion, `unexpected GroupVersion string: ${apiVersion}`)
+  const wrong = kind === '' ? [] : dns1035Label(kind.toLowerCase())
+  if (wrong.length > 0) errors.invalid(under(path, 'kind'), kind, `may have mixed case, but should otherwise match: ${wrong.join(',')}`)
+  if (!isObject(value['metadata'])) return
+  const named = { metadata: { ...value['metadata'], name: stringIn(value, 'metadata', 'name') || 'unnamed' } }
+  validateMetadata(errors, named, true, pathSegment, under(path, 'metadata'), 'plain')
 }
 
 /** allOf, anyOf, oneOf and not, whose schemas have checks only. */
@@ -138,7 +157,7 @@ export function validateLists(errors: FieldErrors, value: Json, path: string, sc
     const seen = new Set<string>()
     for (const [at, item] of value.entries()) {
       const key = schema.listType === 'map' ? itemKey(schema, item) : JSON.stringify(item)
-      if (schema.listType !== 'atomic' && seen.has(key)) errors.duplicate(`${path}[${at}]`, schema.listType === 'set' ? item : verbatim(goMap(schema, item)))
+      if (schema.listType !== 'atomic' && seen.has(key)) errors.duplicate(`${path}[${at}]`, schema.listType === 'set' ? item : keysOf(schema, item))
       seen.add(key)
       if (schema.items !== undefined) validateLists(errors, item, `${path}[${at}]`, schema.items)
     }
@@ -151,8 +170,5 @@ export function validateLists(errors: FieldErrors, value: Json, path: string, sc
   }
 }
 
-/** The keys of an item as the reference prints a map. */
-function goMap(schema: Schema, item: Json): string {
-  const keys = [...schema.listMapKeys].sort().map((key) => `${JSON.stringify(key)}:${JSON.stringify(isObject(item) ? item[key] ?? null : null)}`)
-  return `map[string]interface {}{${keys.join(', ')}}`
-}
+/** The keys of an item. */
+const keysOf = (schema: Schema, item: Json): JsonObject => Object.fromEntries(schema.listMapKeys.toSorted().map((key) => [key, isObject(item) ? item[key] : undefined]))

@@ -1,6 +1,28 @@
 # Definitions of custom resources, and objects of theirs.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
+metadata: {name: schemas.defined.example.com}
+spec:
+  group: defined.example.com
+  scope: Cluster
+  names: {plural: schemas, kind: Schema}
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    schema:
+      openAPIV3Schema:
+        type: object
+        x-kubernetes-validations: [{rule: 'true'}]
+        properties:
+          ports:
+            type: array
+            x-kubernetes-list-type: map
+            x-kubernetes-list-map-keys: [name]
+            items: {type: object, required: [name], properties: {name: {type: string}}}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
 metadata: {name: gadgets.defined.example.com}
 spec:
   group: defined.example.com
@@ -10,20 +32,22 @@ spec:
   - name: v1
     served: true
     storage: true
+    deprecated: true
+    deprecationWarning: old
     subresources: {status: {}, scale: {specReplicasPath: .spec.replicas, statusReplicasPath: .status.replicas}}
     additionalPrinterColumns: [{name: Size, type: integer, jsonPath: .spec.replicas}]
-    selectableFields: [{jsonPath: .spec.colour}]
-    schema:
-      openAPIV3Schema:
-        type: object
-        properties:
-          spec:
-            type: object
-            x-kubernetes-validations: [{rule: has(self.colour)}]
-            properties:
-              colour: {type: string}
-              replicas: {type: integer}
-              tags: {type: array, items: {type: string}}
+    selectableFields: [{jsonPath: .colour}]
+    schema: {openAPIV3Schema: {type: object, properties: {colour: {type: string}}}}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: converts.defined.example.com}
+spec:
+  group: defined.example.com
+  scope: Namespaced
+  names: {plural: converts, kind: Convert}
+  conversion: {strategy: Webhook, webhook: {conversionReviewVersions: [v1], clientConfig: {service: {namespace: none, name: none}}}}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
 ---
 apiVersion: shaped.example.com/v1
 kind: Widget

@@ -20,12 +20,6 @@ const gaps: { readonly [id: string]: string } = {
   'add finalizer while deleting': 'the mistake is named once, not twice, among the causes',
 }
 
-/** The same for custom resources. */
-const customGaps: { readonly [id: string]: string } = {
-  'create CustomResourceDefinition:spec.versions.0.name': 'named once, not also as the old field spec.version',
-  'create CustomResourceDefinition:spec.versions.1': 'named once, not also for the status',
-}
-
 /** Rights that a recording presupposes. */
 const rights: { readonly [id: string]: readonly string[] } = {
   'escalate role': ['roles'], 'escalate binding': ['rolebindings'], 'bind absent role': ['rolebindings'],
@@ -57,7 +51,7 @@ describe('apiserver / answers', () => {
   it('are those for custom resources and their definitions', async function () {
     this.timeout(60_000)
     await establish(fixture, widgets)
-    await compare(readRecordings<Recording>('custom.jsonl'), customGaps)
+    await compare(readRecordings<Recording>('custom.jsonl'), {})
   })
 
   async function compare(recordings: readonly Recording[], gaps: { readonly [id: string]: string }): Promise<void> {

@@ -1,21 +1,13 @@
-// Custom resources by the API that everybody uses: recorded patches of a real server, tables, watches, what an old object looks like under a
+// Custom resources by the API that everybody uses: tables, watches, what an old object looks like under a
 // newer schema, and what becomes of objects and definitions at their end.
 import { deepEqual, equal } from 'node:assert/strict'
-import { objectIn, objectsIn, stringIn, withFields } from '../../../node/objects/access.ts'
-import { isObject, metadataOf } from '../../../node/objects/encoding.ts'
-import type { Json, JsonObject } from '../../../node/objects/json.ts'
+import { objectIn, objectsIn, stringIn } from '../../../node/objects/access.ts'
+import type { JsonObject } from '../../../node/objects/json.ts'
 import { ApiFixture } from '../../support/api-fixture.ts'
 import type { HttpAnswer } from '../../support/api-fixture.ts'
-import { readRecordings } from '../../support/api-recordings.ts'
 import { establish, widgets } from '../../support/custom-resources.ts'
-import { judge } from '../../golden/judge.ts'
 
 const root = '/apis/facts.example.com/v1/namespaces/patches/widgets'
-
-/** Recorded steps that ours differ from, each with the reason. */
-const gaps: { readonly [id: string]: string } = {
-  'merge-widget-strict': 'an unknown field in a patch is refused in the words for bodies',
-}
 
 describe('apiserver / custom resources', () => {
   let fixture: ApiFixture
@@ -24,6 +16,7 @@ describe('apiserver / custom resources', () => {
     fixture = await ApiFixture.start()
     await fixture.transport().send({ method: 'POST', path: '/api/v1/namespaces', body: { metadata: { name: 'patches' } } })
     await establish(fixture, widgets)
+    await fixture.transport().send({ method: 'POST', path: root, body: { metadata: { name: 'first' }, spec: { size: 1 } } })
   })
   after(() => fixture.stop())
 
@@ -31,15 +24,6 @@ describe('apiserver / custom resources', () => {
     const headers = Object.fromEntries(Object.entries(objectIn(request, 'headers')).map(([name, value]) => [name.toLowerCase(), String(value)]))
     return fixture.http(stringIn(request, 'method'), stringIn(request, 'path'), { body: JSON.stringify(request.body), headers: { 'content-type': 'application/json', ...headers } })
   }
-
-  it('patches are merged, owned and refused as recorded', async function () {
-    this.timeout(30_000)
-    const recordings = readRecordings<JsonObject>('custom-patches.jsonl')
-    const outcomes = new Map<string, () => void>()
-    for (const recording of recordings) outcomes.set(stringIn(recording, 'id'), await play(recording))
-    const passed = judge(recordings, gaps, (recording) => outcomes.get(stringIn(recording, 'id'))?.())
-    equal(passed, recordings.length - Object.keys(gaps).length)
-  })
 
   it('defaults make no object larger than may be stored', async () => {
     const filled = { type: 'array', items: { type: 'object', properties: { text: { type: 'string', default: 'x'.repeat(10_000) } } } }
@@ -73,31 +57,4 @@ describe('apiserver / custom resources', () => {
     deepEqual(types, ['ADDED'])
   })
 
-  /** Sends the steps; answers what compares them. */
-  async function play(recording: JsonObject): Promise<() => void> {
-    const { before } = recording
-    if (isObject(before)) await send({ method: 'POST', path: `${root}?fieldManager=seed`, body: withFields(before, { metadata: { name: metadataOf(before).name } }) })
-    const answers: { readonly got: HttpAnswer; readonly wanted: JsonObject }[] = []
-    for (const step of objectsIn(recording, 'steps')) answers.push({ got: await send(objectIn(step, 'request')), wanted: objectIn(step, 'answer') })
-    return () => {
-      for (const [at, { got, wanted }] of answers.entries()) {
-        equal(got.status, wanted.status, `step ${at + 1}: ${got.text}`)
-        deepEqual(comparable(JSON.parse(got.text)), comparable(wanted.body ?? null), `step ${at + 1}`)
-      }
-    }
-  }
-})
-
-/** Without ids, versions and times; managers in an order of their own, since equal times leave the recorded one open. */
-function comparable(value: Json): Json {
-  if (!isObject(value)) return value
-  const text = (entry: Json): string => JSON.stringify(entry)
-  const managedFields = objectsIn(value, 'metadata', 'managedFields').map((entry) => withFields(entry, { time: undefined })).sort((a, b) => (text(a) < text(b) ? -1 : 1))
-  const metadata = withFields(metadataOf(value), { uid: undefined, resourceVersion: undefined, creationTimestamp: undefined, managedFields: managedFields.length === 0 ? undefined : managedFields })
-  return JSON.parse(JSON.stringify(sorted(withFields(value, { metadata }))))
-}
-
-function sorted(value: Json | undefined): Json {
-  if (Array.isArray(value)) return value.map(sorted)
-  return isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, inner]): [string, Json] => [name, sorted(inner)])) : value ?? null
-}
+  /** Sends the steps; answers what compares them. */})

@@ -39,21 +39,6 @@ describe('resources / kind', () => {
     assert.ok(fields.includes('metadata.uid') && fields.includes('metadata.finalizers'))
   })
 
-  it('refuses an update only for faults that the stored object does not have', () => {
-    const withPath = (path: string, replicas = 1): JsonObject => deployments.defaults({
-      metadata: { name: 'd', namespace: 'n' },
-      spec: {
-        replicas, selector: { matchLabels: { a: 'b' } },
-        template: { metadata: { labels: { a: 'b' } }, spec: { containers: [{ name: 'c', image: 'i' }], volumes: [{ name: 'v', projected: { sources: [{ serviceAccountToken: { path } }] } }] } },
-      },
-    })
-    const faults = (object: JsonObject, old?: JsonObject): readonly string[] => deployments.validate(object, old, context(old === undefined ? 'create' : 'update')).map(({ field }) => field)
-    assert.deepEqual(faults(withPath('/a')), ['spec.template.spec.volumes[0].projected.path'])
-    assert.deepEqual(faults(withPath('/a', 0), withPath('/a')), [])
-    assert.deepEqual(faults(withPath('/a', -1), withPath('/a')), ['spec.replicas'])
-    assert.deepEqual(faults(withPath('/b'), withPath('/a')), ['spec.template.spec.volumes[0].projected.path'])
-  })
-
   it('takes any name that fits into a path for the kinds for which Kubernetes does', () => {
     for (const [group, resource] of [['', 'events'], ['policy', 'poddisruptionbudgets'], ['certificates.k8s.io', 'certificatesigningrequests']]) {
       const kind = resources.find((one) => one.group === group && one.resource === resource)

@@ -8,6 +8,7 @@ import type { ApiRequest, ApiWatchEvent } from '../../../../node/client/types.ts
 import { isObject } from '../../../../node/objects/encoding.ts'
 import type { Json, JsonObject } from '../../../../node/objects/json.ts'
 import { objectIn, objectsIn, stringIn } from '../../../../node/objects/access.ts'
+import { conventionsOf } from '../../../../node/resources/conventions.ts'
 import { ApiFixture } from '../../../support/api-fixture.ts'
 
 interface Lifecycle {
@@ -167,12 +168,13 @@ describe('apiserver / conformance / lifecycles', function () {
       if (status !== undefined) {
         const [first, second] = status
         const after = await send({ method: 'PATCH', path: `${item}/status`, contentType: merge, body: { metadata: { annotations: { patchedstatus: 'true' } }, status: first } })
-        strictEqual(stringIn(after, 'metadata', 'annotations', 'patchedstatus'), 'true')
+        const isAnnotated = !conventionsOf({ group: group.split('/')[2] ?? '', resource }, false).statusKeeps.includes('annotations')
+        strictEqual(stringIn(after, 'metadata', 'annotations', 'patchedstatus'), isAnnotated ? 'true' : '')
         for (const [field, value] of Object.entries(first)) deepStrictEqual(withoutTimes(objectIn(after, 'status')[field]), value)
         const last = await send({ method: 'PUT', path: `${item}/status`, body: { ...after, status: { ...objectIn(after, 'status'), ...second } } })
         for (const [field, value] of Object.entries(second)) deepStrictEqual(withoutTimes(objectIn(last, 'status')[field]), value)
         deepStrictEqual((await send({ method: 'GET', path: `${item}/status` })).status, last.status)
-        await seen(events, 'MODIFIED', 'patchedstatus')
+        await seen(events, 'MODIFIED', isAnnotated ? 'patchedstatus' : '')
       }
 
       await send({ method: 'PATCH', path: item, contentType: merge, body: { metadata: { finalizers: null } } })

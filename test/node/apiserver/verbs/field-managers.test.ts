@@ -12,12 +12,11 @@ describe('apiserver / field managers', () => {
 
   it('own the status through its own door only', () => {
     deepStrictEqual(writeFacts(pods, options, 'Update', '', 0).resets, { 'f:status': {} })
-    deepStrictEqual(writeFacts(pods, options, 'Update', 'status', 0).resets, { 'f:spec': {} })
+    deepStrictEqual(writeFacts(replicaSets, options, 'Update', 'status', 0).resets, { 'f:spec': {} })
   })
 
-  it('own no labels through the status of a kind that scales, and nothing but the status through ephemeral containers', () => {
-    deepStrictEqual(writeFacts(replicaSets, options, 'Update', 'status', 0).resets, { 'f:spec': {}, 'f:metadata': { 'f:labels': {} } })
-    deepStrictEqual(writeFacts(pods, options, 'Update', 'ephemeralcontainers', 0).resets, { 'f:spec': {}, 'f:metadata': {} })
+  it('own no metadata that a write to the status cannot change', () => {
+    deepStrictEqual(writeFacts(pods, options, 'Update', 'status', 0).resets, { 'f:spec': {}, 'f:metadata': { 'f:ownerReferences': {} } })
   })
 
   it('own what a client sent with a new Pod, and nothing that admission adds', async () => {

@@ -7,7 +7,7 @@ import { FieldErrors } from '../../../../node/resources/field-errors.ts'
 describe('resources / custom / schema checks', () => {
   const wrong = (size: JsonObject): readonly string[] => {
     const errors = new FieldErrors()
-    checkSchema(errors, { type: 'object', properties: { size } }, 's')
+    checkSchema(errors, { type: 'object', properties: { size } }, 's', false)
     return errors.list().map(({ field, type }) => `${field} ${type}`)
   }
 
