@@ -25,10 +25,10 @@ import type { Forms, Representation } from '../bodies/negotiate.ts'
 import { readIncludeObject, rendered, renderList, renderObject, renderValue, yamlOf } from '../bodies/render.ts'
 import type { Rendered, Renderer } from '../bodies/render.ts'
 import { SharedFrames } from '../bodies/shared-frames.ts'
-import { requestInfo, truthy } from '../request-info.ts'
+import { requestInfo } from '../request-info.ts'
 import type { RequestInfo } from '../request-info.ts'
 import { reviewOf } from '../verbs/reviews.ts'
-import { failure, internalError, NotInOldCopy, notAcceptable, tooLarge, unauthorized, WarnedRefusal } from '../status.ts'
+import { failure, internalError, NotInOldCopy, tooLarge, unauthorized, WarnedRefusal } from '../status.ts'
 import type { Storage } from '../storage.ts'
 import { subresourceOf } from '../subresources/registry.ts'
 import type { Authenticator } from '../team/authenticator.ts'
@@ -224,13 +224,9 @@ export class Front {
 
   async #answer(exchange: Exchange, call: Call, { info, trail }: Served, limit: TimeLimit): Promise<number> {
     const { handler, teamPaths } = this.#deps
-    const { query } = call
     const form = negotiate(exchange.headers.accept, formsOf(info))
     // kubectl's binary OpenAPI and other server paths read Accept themselves.
     const aggregated = form.as === 'APIGroupDiscoveryList' ? form.version : undefined
-    if (form.as === 'Table' && truthy(query.get('watch')) && query.has('sendInitialEvents') && truthy(query.get('allowWatchBookmarks'))) {
-      throw notAcceptable('only the following media types are accepted: application/json, application/yaml, application/vnd.kubernetes.protobuf')
-    }
     const answer = await limit.holds(teamPaths(call) ?? handler.handle(call, info, { aggregated, accept: exchange.headers.accept ?? '' }))
     trail?.answered(answer)
     return this.#send(exchange, answer, form, call)
