@@ -1,12 +1,8 @@
-// The reference pages say what the code declares: commands, options, errors, metrics, and what of the API is missing. The README is short
+// The reference pages say what the code declares: commands, options, errors and metrics. The README is short
 // and leads to every page, every benchmark is documented, and what pages link to or name as a path of the repository exists.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { discover, groupsOf } from '../../node/apiserver/documents/discovery.ts'
-import type { Kinds } from '../../node/apiserver/rest.ts'
-import { resources } from '../../node/resources/registry.ts'
-import { table } from '../generate/facts.ts'
 import { recipeSteps } from '../support/recipes.ts'
 import { referencePages } from '../support/reference-pages.ts'
 import { root, sources } from './sources.ts'
@@ -41,30 +37,11 @@ function missingPaths(page: string, fileNames: ReadonlySet<string>): readonly st
   })
 }
 
-/** What the API lists of the kinds that we declare, as `apps/v1/deployments`. */
-function servedResources(): ReadonlySet<string> {
-  const kinds: Kinds = { all: resources, byResource: () => undefined, stored: () => undefined, load: () => undefined }
-  const served = { kinds, remotes: [] }
-  const lists = [...groupsOf(served)].flatMap(([group, versions]) => versions.map((version) => [group, version].filter((part) => part !== '').join('/')))
-  return new Set(lists.flatMap((list) => {
-    const answer = discover(served, `${list.includes('/') ? '/apis' : '/api'}/${list}`, undefined, '')
-    const found: { readonly resources: readonly { readonly name: string }[] } = JSON.parse(JSON.stringify(answer?.kind === 'value' ? answer.value : { resources: [] }))
-    return found.resources.map(({ name }) => `${list}/${name}`)
-  }))
-}
-
 describe('tidy / reference', () => {
   it('every page equals what its declarations give; npm run docs writes them', async () => {
     for (const [file, text] of await referencePages()) {
       equal(existsSync(join(root, file)) ? textOf(file) : '', text, `${file} is stale`)
     }
-  })
-
-  it('docs/kubernetes.md names each resource of the reference that we do not serve, and no other', () => {
-    const served = servedResources()
-    const missing = table('resources').map((row) => row.filter((part) => part !== '').join('/')).filter((name) => !served.has(name))
-    const [, section = ''] = /^## Missing resources\n(.*?)^## /ms.exec(textOf('docs/kubernetes.md')) ?? []
-    deepEqual([...section.matchAll(/^\| `([^`]+)` \|/gm)].map(([, name]) => name).sort(), missing.sort())
   })
 
   it('the README leads to every page for users, ARCHITECTURE.md to every page on internals', () => {

@@ -197,6 +197,7 @@ class Parser {
 
   #expressions(end: string): readonly Expression[] {
     const expressions: Expression[] = []
+    if (this.#peek().kind === 'end') this.#unexpected(this.#peek(), expressionStarts.replace("'(', ", `'(', '${end}', `))
     while (!this.#skip(end)) {
       if (expressions.length > 0) this.#expect(',')
       expressions.push(this.#expression())
