@@ -1,5 +1,5 @@
-// The stories of pod-stories.ts with kubectl, the real API server and the kubelet, on the newest containerd that Debian has and the runc
-// of conda-forge. Needs root.
+// The stories of pod-stories.ts with kubectl, the real API server and the kubelet, on the containerd of this machine, and on the newest
+// one that Debian has with the runc of conda-forge. Needs root.
 import { deepEqual, ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
@@ -22,9 +22,21 @@ import { eventually } from '../../support/eventually.ts'
 import { testOptions } from '../../support/kubelet-bench.ts'
 import { isolationStories, resizeStories, siteRecipe, type Stage } from './pod-stories.ts'
 
-describe('e2e / kubernetes / kubelet', function () {
-  this.timeout(240_000)
+/** The programs are looked for when the containerd starts, and it hands its own path on. */
+async function startNewest(): Promise<TestContainerd> {
+  const newer = execFileSync(join(import.meta.dirname, '../../later-package.sh'), ['forky', 'containerd'], { encoding: 'utf8' }).trim()
+  const runc = condaProgram('runc')
   const path = process.env['PATH']
+  process.env['PATH'] = `${newer}/usr/bin:${path}`
+  try {
+    return await startContainerd(['busybox'], (text) => text.replace('BinaryName = "runc"', `BinaryName = "${runc}"`), true)
+  } finally {
+    process.env['PATH'] = path
+  }
+}
+
+/** Sets a stage up for the tests of a suite. */
+function stageOn(start: () => Promise<TestContainerd>): { readonly stage: Stage; readonly parts: () => { readonly runtime: Runtime; readonly containerd: TestContainerd } } {
   let api: ApiFixture
   let containerd: TestContainerd
   let runtime: Runtime
@@ -55,10 +67,7 @@ describe('e2e / kubernetes / kubelet', function () {
   }
 
   before(async () => {
-    const newer = execFileSync(join(import.meta.dirname, '../../later-package.sh'), ['forky', 'containerd'], { encoding: 'utf8' }).trim()
-    process.env['PATH'] = `${newer}/usr/bin:${path}`
-    const runc = condaProgram('runc')
-    containerd = await startContainerd(['busybox'], (text) => text.replace('BinaryName = "runc"', `BinaryName = "${runc}"`), true)
+    containerd = await start()
     runtime = criRuntime(containerd.endpoint)
     api = await ApiFixture.start()
     // No controller runs here, which would make it.
@@ -73,13 +82,22 @@ describe('e2e / kubernetes / kubelet', function () {
     runtime.close()
     await api.stop()
     await containerd.stop()
-    process.env['PATH'] = path
   })
+  return { stage, parts: () => ({ runtime, containerd }) }
+}
 
-  resizeStories(stage)
+describe("e2e / kubernetes / kubelet / this machine's containerd", function () {
+  this.timeout(240_000)
+  resizeStories(stageOn(() => startContainerd(['busybox'])).stage)
+})
+
+describe('e2e / kubernetes / kubelet / the newest containerd', function () {
+  this.timeout(240_000)
+  const { stage, parts } = stageOn(startNewest)
   isolationStories(stage)
 
   it('counts a mounted image as used, and leaves nothing of these Pods behind', async () => {
+    const { runtime, containerd } = parts()
     await stage.kubectl(['delete', 'pod', 'merge', 'strict'])
     await eventually('their containers are gone', async () => (await runtime.listSandboxes()).every(({ podName }) => !['merge', 'strict'].includes(podName)))
     ok((await runtime.usedImages()).has((await runtime.imageStatus(siteRecipe.name))?.id ?? 'none'))
