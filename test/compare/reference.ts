@@ -31,6 +31,7 @@ const keyOf = ({ id, change }: Case): string => digest([id, change.value, change
 
 export class Reference {
   readonly #options: ReferenceOptions
+  readonly #documents = new Map<string, JsonObject>()
   #connection: Promise<Connection> | undefined
 
   constructor(options: ReferenceOptions) {
@@ -40,12 +41,16 @@ export class Reference {
   /** A document that the server has while it holds the objects `needs`. */
   async document(path: string, needs: readonly JsonObject[]): Promise<JsonObject> {
     const key = digest([path, needs])
-    const known = this.#read<JsonObject>(key)
-    if (known !== undefined) return known
+    const known = this.#documents.get(key) ?? this.#read<JsonObject>(key)
+    if (known !== undefined) {
+      this.#documents.set(key, known)
+      return known
+    }
     const { server, side } = await this.#connect()
     const ask = (): Promise<JsonObject | false> => server.send({ method: 'GET', path }).then(({ code, body }) => code === 200 && body)
     const document = await side.holding(needs, 'default', () => eventually(`the document ${path}`, ask, 60_000))
     if (document === false) throw new Error(`the real server has no document ${path}`)
+    this.#documents.set(key, document)
     this.#write(key, document)
     return document
   }
