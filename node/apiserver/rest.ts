@@ -9,7 +9,7 @@ import { withFields } from '../objects/access.ts'
 import { metadataOf } from '../objects/encoding.ts'
 import type { ObjectMeta } from '../objects/generated/meta-v1.ts'
 import type { JsonObject } from '../objects/json.ts'
-import type { ResourceDefinition, StrategyContext } from '../resources/types.ts'
+import type { ResourceDefinition, StoredObjects, StrategyContext } from '../resources/types.ts'
 import type { AdmissionOptions, AdmissionWorld } from './admission/types.ts'
 import { inVersion } from './conversion-webhook.ts'
 import type { ConversionWorld } from './conversion-webhook.ts'
@@ -97,7 +97,11 @@ export function admissionWorld(rest: Rest): AdmissionWorld {
 
 /** What a kind's strategy is told of the request; an empty `subresource` is the object itself. */
 export function strategyContext(rest: Rest, operation: StrategyContext['operation'], subresource: string): StrategyContext {
-  return { nowMs: rest.clock.wallMs(), operation, subresource, random: rest.ids, ranges: rest.ranges, release: rest.release() }
+  const stored: StoredObjects = {
+    find: (group, resource, name) => findObject(rest, group, resource, '', name),
+    all: (group, resource) => allObjects(rest, group, resource),
+  }
+  return { nowMs: rest.clock.wallMs(), operation, subresource, random: rest.ids, ranges: rest.ranges, release: rest.release(), stored }
 }
 
 /** A text field of the metadata; empty when absent. */

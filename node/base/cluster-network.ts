@@ -18,12 +18,12 @@ export interface ObjectRanges {
   /** An IPv4 CIDR. Its first address is that of the API, its tenth that of DNS. */
   readonly services: string
   readonly nodePorts: PortRange
+  /** An IPv4 CIDR from which each machine gets its addresses in the tunnel. Absent in a cluster that never had a tunnel. */
+  readonly tunnel?: string
 }
 
 export interface ClusterNetwork extends ObjectRanges {
   readonly overlay: OverlayKind
-  /** An IPv4 CIDR from which each machine gets its addresses in the tunnel. Absent in a cluster that never had a tunnel. */
-  readonly tunnel?: string
 }
 
 /** Of every cluster that was made before these could be chosen. */

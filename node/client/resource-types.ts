@@ -15,10 +15,10 @@ import type { FlowSchema, PriorityLevelConfiguration } from '../objects/generate
 import type { Lease } from '../objects/generated/coordination-v1.ts'
 import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import type { PodDisruptionBudget } from '../objects/generated/policy-v1.ts'
-import type { Ingress, IngressClass, NetworkPolicy } from '../objects/generated/networking-v1.ts'
+import type { Ingress, IngressClass, IPAddress, NetworkPolicy, ServiceCIDR } from '../objects/generated/networking-v1.ts'
 import type { DeviceClass, ResourceClaim, ResourceClaimTemplate, ResourceSlice } from '../objects/generated/resource-v1.ts'
 import type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from '../objects/generated/rbac-v1.ts'
-import type { CSIDriver, CSINode, CSIStorageCapacity, StorageClass, VolumeAttachment } from '../objects/generated/storage-v1.ts'
+import type { CSIDriver, CSINode, CSIStorageCapacity, StorageClass, VolumeAttachment, VolumeAttributesClass } from '../objects/generated/storage-v1.ts'
 import type { VolumeSnapshot, VolumeSnapshotClass, VolumeSnapshotContent } from '../objects/volumes/snapshots.ts'
 import type { AddressPool } from '../objects/services/address-pool.ts'
 import type { BackendTlsPolicy, Gateway, GatewayClass, GrpcRoute, HttpRoute, ListenerSet, ReferenceGrant, TransportRoute } from '../objects/gateway/types.ts'
@@ -76,6 +76,7 @@ export const certificateSigningRequests = resourceType<CertificateSigningRequest
 export const leases = resourceType<Lease>('coordination.k8s.io', 'v1', 'leases', 'Lease', true)
 export const storageClasses = resourceType<StorageClass>('storage.k8s.io', 'v1', 'storageclasses', 'StorageClass', false)
 export const volumeAttachments = resourceType<VolumeAttachment>('storage.k8s.io', 'v1', 'volumeattachments', 'VolumeAttachment', false)
+export const volumeAttributesClasses = resourceType<VolumeAttributesClass>('storage.k8s.io', 'v1', 'volumeattributesclasses', 'VolumeAttributesClass', false)
 export const csiDrivers = resourceType<CSIDriver>('storage.k8s.io', 'v1', 'csidrivers', 'CSIDriver', false)
 export const csiNodes = resourceType<CSINode>('storage.k8s.io', 'v1', 'csinodes', 'CSINode', false)
 export const csiStorageCapacities = resourceType<CSIStorageCapacity>('storage.k8s.io', 'v1', 'csistoragecapacities', 'CSIStorageCapacity', true)
@@ -86,6 +87,8 @@ export const resourceSlices = resourceType<ResourceSlice>('resource.k8s.io', 'v1
 export const ingresses = resourceType<Ingress>('networking.k8s.io', 'v1', 'ingresses', 'Ingress', true)
 export const ingressClasses = resourceType<IngressClass>('networking.k8s.io', 'v1', 'ingressclasses', 'IngressClass', false)
 export const networkPolicies = resourceType<NetworkPolicy>('networking.k8s.io', 'v1', 'networkpolicies', 'NetworkPolicy', true)
+export const serviceCidrs = resourceType<ServiceCIDR>('networking.k8s.io', 'v1', 'servicecidrs', 'ServiceCIDR', false)
+export const ipAddresses = resourceType<IPAddress>('networking.k8s.io', 'v1', 'ipaddresses', 'IPAddress', false)
 export const addressPools = resourceType<AddressPool>('shoal.dev', 'v1alpha1', 'addresspools', 'AddressPool', false)
 export const customResourceDefinitions = resourceType<CustomResourceDefinition>('apiextensions.k8s.io', 'v1', 'customresourcedefinitions', 'CustomResourceDefinition', false)
 export const clusterRoleBindings = resourceType<ClusterRoleBinding>('rbac.authorization.k8s.io', 'v1', 'clusterrolebindings', 'ClusterRoleBinding', false)

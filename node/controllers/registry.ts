@@ -32,8 +32,11 @@ import { resourceQuotaController } from './resource-quota/controller.ts'
 import { rootCaController } from './root-ca/controller.ts'
 import { serviceAccountController } from './service-account/controller.ts'
 import { tokenSecretController } from './service-account/token-secrets.ts'
+import { ipAddressController } from './service-cidr/addresses.ts'
+import { serviceCidrController } from './service-cidr/controller.ts'
 import { statefulSetController } from './statefulset/controller.ts'
 import { storageClassController } from './storage-class/controller.ts'
+import { volumeAttributesController } from './volume-attributes/controller.ts'
 import { volumeSnapshotController } from './volume-snapshot/controller.ts'
 
 /** Every controller that Shoal itself brings. */
@@ -53,6 +56,7 @@ export const controllers: readonly ControllerFactory[] = [
   disruptionController,
   storageClassController,
   persistentVolumeController,
+  volumeAttributesController,
   volumeSnapshotController,
   attachDetachController,
   ephemeralClaimController,
@@ -61,6 +65,8 @@ export const controllers: readonly ControllerFactory[] = [
   customResourceController,
   resourceQuotaController,
   namespaceController,
+  serviceCidrController,
+  ipAddressController,
   loadBalancerController,
   announcerController,
   ingressController,

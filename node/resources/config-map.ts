@@ -2,31 +2,34 @@
 import { isEqual, isTrue, objectIn } from '../objects/access.ts'
 import { configMapKey } from '../objects/names.ts'
 import { age, name } from './cells.ts'
+import { byteLength, decodedLength } from './field-checks.ts'
 import { defineKind } from './kind.ts'
 import { dataMostBytes } from './limits.ts'
 import type { FieldErrors } from './field-errors.ts'
 import type { ConfigMap } from '../objects/generated/core-v1.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
 
+function validateFrozen(errors: FieldErrors, object: JsonOf<ConfigMap>, old: JsonOf<ConfigMap>): void {
+  const message = 'field is immutable when `immutable` is set'
+  if (!isTrue(object, 'immutable')) errors.forbidden('immutable', message)
+  for (const field of ['data', 'binaryData'] as const) if (!isEqual(objectIn(object, field), objectIn(old, field))) errors.forbidden(field, message)
+}
+
 function validate(errors: FieldErrors, object: JsonOf<ConfigMap>, old: JsonOf<ConfigMap> | undefined): void {
-  const data = objectIn(object, 'data')
+  if (old !== undefined && isTrue(old, 'immutable')) validateFrozen(errors, object, old)
   const binary = objectIn(object, 'binaryData')
   let sizeBytes = 0
-  for (const [key, value] of Object.entries(data)) {
+  for (const [key, value] of Object.entries(objectIn(object, 'data'))) {
     errors.each(`data[${key}]`, key, configMapKey(key))
     if (Object.hasOwn(binary, key)) errors.invalid(`data[${key}]`, key, 'duplicate of key present in binaryData')
-    sizeBytes += new TextEncoder().encode(String(value)).length
+    sizeBytes += byteLength(String(value))
   }
   for (const [key, value] of Object.entries(binary)) {
     errors.each(`binaryData[${key}]`, key, configMapKey(key))
-    sizeBytes += Math.floor(String(value).length * 3 / 4)
+    sizeBytes += decodedLength(String(value))
   }
-  if (sizeBytes > dataMostBytes) errors.tooLong('', `may not be more than ${dataMostBytes} bytes`)
-  if (old === undefined || !isTrue(old, 'immutable')) return
-  const message = 'field is immutable when `immutable` is set'
-  if (!isTrue(object, 'immutable')) errors.forbidden('immutable', message)
-  if (!isEqual(data, objectIn(old, 'data'))) errors.forbidden('data', message)
-  if (!isEqual(binary, objectIn(old, 'binaryData'))) errors.forbidden('binaryData', message)
+  // So the reference names the whole object.
+  if (sizeBytes > dataMostBytes) errors.tooManyBytes('[]', dataMostBytes)
 }
 
 const count = (object: JsonOf<ConfigMap>): number => Object.keys(objectIn(object, 'data')).length + Object.keys(objectIn(object, 'binaryData')).length

@@ -5,7 +5,7 @@ import { defineError } from '../base/errors.ts'
 export const allocationExhausted = defineError<{ readonly range: string }>({
   code: 'SHOAL_ALLOCATION_EXHAUSTED',
   message: ({ range }) => `no value is left in the range ${range}`,
-  remedy: 'Delete objects that hold values of the range.',
+  remedy: 'Delete objects that hold values of the range. For addresses of Services, add a ServiceCIDR.',
 })
 
 /** A value that a client asked for cannot be had; `field`, `value` and `message` make the FieldError. */

@@ -1,17 +1,17 @@
 // Namespaces: the label with their own name, the finalizer that holds them until they are empty, and their phase.
 // Emptying them is the namespace controller's work; it clears spec.finalizers through the subresource `finalize`.
-import { has, isEqual, objectIn, stringIn, stringsIn, withDefaults, withFields } from '../objects/access.ts'
+import { has, objectIn, stringIn, stringsIn, withFields, withTexts } from '../objects/access.ts'
 import { metadataOf } from '../objects/encoding.ts'
-import { dotlessLabel } from '../objects/names.ts'
+import { foregroundFinalizer, orphanFinalizer } from '../objects/finalizers.ts'
+import { dnsLabel, qualifiedName } from '../objects/names.ts'
 import { securityLevels } from '../objects/pods/security-levels.ts'
 import { age, name } from './cells.ts'
 import type { FieldErrors } from './field-errors.ts'
 import { defineKind } from './kind.ts'
-import { validateFinalizer } from './metadata.ts'
 import type { Namespace } from '../objects/generated/core-v1.ts'
 import type { JsonObject } from '../objects/json.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
-import type { ResourceDefinition } from './types.ts'
+import type { ResourceDefinition, StrategyContext } from './types.ts'
 
 const nameLabel = 'kubernetes.io/metadata.name'
 const finalizer = 'kubernetes'
@@ -20,7 +20,7 @@ function defaults(namespace: JsonOf<Namespace>): JsonObject {
   const own = name(namespace)
   const labels = own === '' ? objectIn(namespace, 'metadata', 'labels') : { ...objectIn(namespace, 'metadata', 'labels'), [nameLabel]: own }
   const metadata = own === '' ? metadataOf(namespace) : withFields(metadataOf(namespace), { labels })
-  return withFields(namespace, { metadata, status: withDefaults(objectIn(namespace, 'status'), { phase: 'Active' }) })
+  return withFields(namespace, { metadata, status: withTexts(objectIn(namespace, 'status'), { phase: 'Active' }) })
 }
 
 function prepare(namespace: JsonOf<Namespace>, old: JsonOf<Namespace> | undefined, subresource: string): JsonObject {
@@ -44,25 +44,37 @@ function validateSecurityLabels(errors: FieldErrors, labels: JsonObject): void {
   }
 }
 
+function validateFinalizer(errors: FieldErrors, path: string, text: string): void {
+  errors.each(path, text, qualifiedName(text))
+  const isStandard = [finalizer, orphanFinalizer, foregroundFinalizer].includes(text)
+  if (!isStandard && !text.includes('/')) errors.invalid(path, text, 'name is neither a standard finalizer name nor is it fully qualified')
+}
+
+function validatePhase(errors: FieldErrors, namespace: JsonOf<Namespace>): void {
+  const phase = stringIn(namespace, 'status', 'phase')
+  const isDeleting = has(namespace, 'metadata', 'deletionTimestamp')
+  if (!isDeleting && phase !== 'Active') errors.invalid('status.Phase', phase, "may only be 'Active' if `deletionTimestamp` is empty")
+  if (isDeleting && phase !== 'Terminating') errors.invalid('status.Phase', phase, "may only be 'Terminating' if `deletionTimestamp` is not empty")
+}
+
+function validate(errors: FieldErrors, namespace: JsonOf<Namespace>, _old: JsonOf<Namespace> | undefined, { subresource }: StrategyContext): void {
+  for (const [at, text] of stringsIn(namespace, 'spec', 'finalizers').entries()) {
+    validateFinalizer(errors, subresource === 'finalize' ? `spec.finalizers[${at}]` : 'spec.finalizers', text)
+  }
+  validateSecurityLabels(errors, objectIn(namespace, 'metadata', 'labels'))
+  if (subresource === 'status') validatePhase(errors, namespace)
+}
+
 export const namespaces: ResourceDefinition = {
   ...defineKind({
     key: '/v1/namespaces',
     definition: 'io.k8s.api.core.v1.Namespace',
     subresources: ['status', 'finalize'],
     hasNamespaceLabel: false,
-    nameRule: dotlessLabel,
+    nameRule: dnsLabel,
     defaults,
     prepare: (object, old, context) => prepare(object, old, context.subresource),
-    validate: (errors, object, old, context) => {
-      for (const [at, own] of stringsIn(object, 'spec', 'finalizers').entries()) validateFinalizer(errors, own, 'spec.finalizers', `spec.finalizers[${at}]`)
-      validateSecurityLabels(errors, objectIn(object, 'metadata', 'labels'))
-      if (old === undefined || context.subresource !== 'status') return
-      const phase = stringIn(object, 'status', 'phase')
-      const isDeleting = has(object, 'metadata', 'deletionTimestamp')
-      if (!isDeleting && phase !== 'Active') errors.invalid('status.Phase', phase, "may only be 'Active' if `deletionTimestamp` is empty")
-      if (isDeleting && phase !== 'Terminating') errors.invalid('status.Phase', phase, "may only be 'Terminating' if `deletionTimestamp` is not empty")
-      if (!isEqual(object.spec, old.spec)) errors.forbidden('spec', 'may not change through the status')
-    },
+    validate,
     cells: (object, nowMs) => [name(object), stringIn(object, 'status', 'phase'), age(object, nowMs)],
     selectable: (object) => ({ 'status.phase': stringIn(object, 'status', 'phase') }),
   }),

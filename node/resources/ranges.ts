@@ -3,8 +3,7 @@
 import { earlierNetwork, type ObjectRanges } from '../base/cluster-network.ts'
 import type { StrategyContext } from './types.ts'
 
-/** IPv6 addresses of Services, in every cluster. */
-export const serviceNetworkIpv6 = 'fd00:10:96::/112'
+export { serviceNetworkIpv6 } from '../objects/services/service-ranges.ts'
 
 /** The ranges of the cluster in which a strategy decides. */
 export const rangesOf = (context: StrategyContext): ObjectRanges => context.ranges ?? earlierNetwork

@@ -17,13 +17,14 @@ import { deployments } from './workloads/deployment.ts'
 import { deviceClasses, resourceClaims, resourceClaimTemplates, resourceSlices } from './devices/kinds.ts'
 import { endpoints } from './networking/endpoints.ts'
 import { endpointSlices } from './networking/endpoint-slice.ts'
-import { events, newEvents } from './event.ts'
+import { events, newEvents } from './events/event.ts'
 import { jobs } from './workloads/job.ts'
 import { firstHorizontalPodAutoscalers } from './workloads/horizontal-pod-autoscaler-v1.ts'
 import { flowSchemas } from './sharing/flow-schema.ts'
 import { horizontalPodAutoscalers } from './workloads/horizontal-pod-autoscaler.ts'
 import { ingressClasses } from './networking/ingress-class.ts'
 import { ingresses } from './networking/ingress.ts'
+import { ipAddresses } from './networking/ip-address.ts'
 import { leases } from './lease.ts'
 import { limitRanges } from './sharing/limit-range.ts'
 import { namespaces } from './namespace.ts'
@@ -42,8 +43,9 @@ import { resourceQuotas } from './sharing/resource-quota.ts'
 import { roleBindings } from './access/role-binding.ts'
 import { roles } from './access/role.ts'
 import { runtimeClasses } from './runtime-class.ts'
-import { secrets } from './secret.ts'
+import { secrets } from './access/secret.ts'
 import { serviceAccounts } from './access/service-account.ts'
+import { serviceCidrs } from './networking/service-cidr.ts'
 import { services } from './networking/service.ts'
 import { statefulSets } from './workloads/stateful-set.ts'
 import { storageClasses } from './storage/storage-class.ts'
@@ -51,6 +53,7 @@ import {
   mutatingAdmissionPolicies, mutatingAdmissionPolicyBindings, validatingAdmissionPolicies, validatingAdmissionPolicyBindings,
 } from './admission/admission-policies.ts'
 import { volumeAttachments } from './storage/volume-attachment.ts'
+import { volumeAttributesClasses } from './storage/volume-attributes-class.ts'
 import { mutatingWebhooks, validatingWebhooks } from './admission/webhook-configuration.ts'
 import type { ResourceDefinition } from './types.ts'
 
@@ -70,11 +73,11 @@ export const resources: readonly ResourceDefinition[] = [
   newEvents,
   runtimeClasses,
   podDisruptionBudgets,
-  ingressClasses, ingresses, networkPolicies,
+  ingressClasses, ingresses, ipAddresses, networkPolicies, serviceCidrs,
   clusterRoleBindings, clusterRoles, roleBindings, roles,
   deviceClasses, resourceClaims, resourceClaimTemplates, resourceSlices,
   priorityClasses,
-  csiDrivers, csiNodes, csiStorageCapacities, storageClasses, volumeAttachments,
+  csiDrivers, csiNodes, csiStorageCapacities, storageClasses, volumeAttachments, volumeAttributesClasses,
   addressPools,
 ]
 

@@ -26,6 +26,14 @@ export interface StrategyContext {
   readonly ranges?: ObjectRanges | undefined
   /** The release that the cluster speaks; the newest when absent. Ask with `speaks(context, '1.36')`. */
   readonly release?: Release | undefined
+  /** For `allocate`: objects that are in no namespace, as this peer has them; none when absent. */
+  readonly stored?: StoredObjects | undefined
+}
+
+/** Objects by the group and resource of their kind. */
+export interface StoredObjects {
+  find(group: string, resource: string, name: string): JsonObject | undefined
+  all(group: string, resource: string): Iterable<JsonObject>
 }
 
 /** What warnings may depend on; without it, a write to the object itself in the newest release. */
@@ -80,6 +88,8 @@ export interface ResourceDefinition<T = unknown> extends ResourceNames {
   readonly loadChecked?: () => Promise<ResourceDefinition>
   /** Warnings for the client, e.g. of deprecated fields. */
   readonly warnings?: (object: JsonOf<T>, old: JsonOf<T> | undefined, context?: WarningContext) => readonly string[]
+  /** If Kubernetes has deprecated the kind: the warning that every answer about it carries. */
+  readonly deprecation?: string
   /** An update makes the object where there is none. */
   readonly createsOnUpdate: boolean
   /** An update must name the version that it changes. */

@@ -21,7 +21,8 @@ import { Rounds } from './rounds.ts'
 import { runtimeClass } from './runtime-class.ts'
 import { serviceAccount } from './service-account.ts'
 import { inSpokenRelease } from './spoken-release.ts'
-import { claimResize, defaultStorageClass } from './storage-class.ts'
+import { serviceRanges } from './service-ranges.ts'
+import { claimResize, claimWarnings, defaultStorageClass } from './storage-class.ts'
 import { teamSettings } from './team-settings.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
 
@@ -32,7 +33,7 @@ const plugins: readonly AdmissionPlugin[] = [
 ]
 
 /** Those that only judge, and see the object as it would be stored. */
-const judges: readonly AdmissionPlugin[] = [teamSettings, mountableSecrets, podSecurity, podResize, laterValues, ingressWarnings, deviceClaims]
+const judges: readonly AdmissionPlugin[] = [teamSettings, mountableSecrets, podSecurity, podResize, laterValues, ingressWarnings, claimWarnings, serviceRanges, deviceClaims]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */
 function isConfigured(resource: string, request: AdmissionRequest, world: AdmissionWorld): boolean {

@@ -1,10 +1,11 @@
-// Two plug-ins for claims: one gives a claim that names no class the class that is the cluster's default, the other lets
-// bound claims grow only where their class can make them larger.
+// Plug-ins for claims: one gives a claim that names no class the class that is the cluster's default, one lets bound claims grow only where
+// their class can make them larger, and one says at once what the cluster's own provisioner cannot do.
 // Source: Kubernetes documentation, "DefaultStorageClass" and "PersistentVolumeClaimResize" among the admission controllers.
-import { has, isTrue, objectIn, stringIn, withFields } from '../../objects/access.ts'
-import { isDefaultClass } from '../../objects/volumes/classes.ts'
+import { has, isTrue, objectIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
+import { isDefaultClass, ownProvisioner, ownRefusal } from '../../objects/volumes/classes.ts'
 import { compareQuantities, quantity } from '../../objects/quantity.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { noEffect, unsupported } from '../../resources/no-effect.ts'
 import { forbidden } from '../status.ts'
 import type { AdmissionPlugin, AdmissionRequest } from './types.ts'
 
@@ -35,5 +36,37 @@ export const claimResize: AdmissionPlugin = {
     const found = world.find(group, 'storageclasses', '', stringIn(old, 'spec', 'storageClassName'))
     if (isTrue(found, 'allowVolumeExpansion')) return object
     throw forbidden(definition, name, 'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize')
+  },
+}
+
+/** What `ownRefusal` asks about. */
+function wishOf(spec: JsonObject): Parameters<typeof ownRefusal>[0] {
+  const kind = stringIn(spec, 'dataSource', 'kind') || stringIn(spec, 'dataSourceRef', 'kind')
+  return {
+    spec: {
+      accessModes: stringsIn(spec, 'accessModes'),
+      volumeMode: stringIn(spec, 'volumeMode'),
+      volumeAttributesClassName: stringIn(spec, 'volumeAttributesClassName'),
+      selector: has(spec, 'selector') ? {} : undefined,
+      dataSource: kind === '' ? undefined : { kind, name: '' },
+    },
+  }
+}
+
+/** It refuses nothing: a volume that people make may fulfil the claim. */
+export const claimWarnings: AdmissionPlugin = {
+  name: 'ClaimWarnings',
+  handles: (request) => request.operation !== 'delete' && isClaim(request),
+  admit: ({ object, warn }, world) => {
+    const spec = objectIn(object, 'spec')
+    const storageClass = world.find(group, 'storageclasses', '', stringIn(spec, 'storageClassName'))
+    if (stringIn(storageClass, 'provisioner') !== ownProvisioner) return object
+    if (stringIn(spec, 'volumeName') === '') {
+      const refusal = ownRefusal(wishOf(spec))
+      if (refusal !== undefined) warn(unsupported('this claim', refusal))
+    } else if (stringIn(spec, 'volumeAttributesClassName') !== '') {
+      warn(noEffect('spec.volumeAttributesClassName', `a volume of ${ownProvisioner} is a folder, which has no attributes`))
+    }
+    return object
   },
 }

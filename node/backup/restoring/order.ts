@@ -19,8 +19,11 @@ export interface Kinship {
   readonly owners: readonly string[]
 }
 
-/** Namespaces first, and last what judges or starts others. */
-const early = ['core/namespaces', 'apiextensions.k8s.io/customresourcedefinitions', 'core/persistentvolumeclaims', 'core/persistentvolumes', 'core/secrets', 'core/configmaps', 'core/serviceaccounts']
+/** Networks and namespaces first, and last what judges or starts others. */
+const early = [
+  'networking.k8s.io/servicecidrs', 'core/namespaces', 'apiextensions.k8s.io/customresourcedefinitions',
+  'core/persistentvolumeclaims', 'core/persistentvolumes', 'core/secrets', 'core/configmaps', 'core/serviceaccounts',
+]
 const late = ['core/pods', 'core/resourcequotas', 'apiregistration.k8s.io/apiservices', 'admissionregistration.k8s.io/mutatingwebhookconfigurations', 'admissionregistration.k8s.io/validatingwebhookconfigurations']
 
 const rankOf = ({ resource }: Place): number => {

@@ -3,6 +3,7 @@
 import { isTrue, objectsIn, stringIn, valueIn } from '../../objects/access.ts'
 import { apiBalancer, apiService } from '../../objects/api-services.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { allocatorName, managedByLabel, ownServiceCidr } from '../../objects/services/service-ranges.ts'
 
 /** What an object's key in the state says of it. */
 export interface Place {
@@ -45,6 +46,8 @@ export function staysAway({ resource, namespace, name }: Place, object: JsonObje
   const label = managed[resource]
   if (never.has(resource) || (resource === 'core/configmaps' && name === 'kube-root-ca.crt')) return 'cluster'
   if (resource === 'core/services' && ofApi(namespace, name)) return 'cluster'
+  if (resource === 'networking.k8s.io/servicecidrs' && name === ownServiceCidr) return 'cluster'
+  if (resource === 'networking.k8s.io/ipaddresses' && stringIn(object, 'metadata', 'labels', managedByLabel) === allocatorName) return 'cluster'
   if (label !== undefined) {
     const service = resource === 'core/endpoints' ? name : stringIn(object, 'metadata', 'labels', serviceName)
     return ofApi(namespace, service) || valueIn(object, 'metadata', 'labels', label) !== undefined ? 'cluster' : undefined

@@ -12,7 +12,7 @@ import { encodeObject } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { allocationRefused } from '../../resources/errors.ts'
 import { resources } from '../../resources/registry.ts'
-import type { ResourceDefinition, StrategyContext } from '../../resources/types.ts'
+import type { ResourceDefinition, StoredObjects, StrategyContext } from '../../resources/types.ts'
 import type { StateReader } from '../../store/types.ts'
 
 /** What goes into one transaction together. */
@@ -68,7 +68,7 @@ export function prepare(candidate: Candidate, puts: readonly Put[], world: World
 function allocated(definition: ResourceDefinition, object: JsonObject, now: JsonObject | undefined, world: World, { place }: Candidate): JsonObject {
   const { state, nowMs, note, ranges, isPending = () => false } = world
   const isTaken = (key: string): boolean => state.get(key) !== undefined || isPending(key)
-  const context: StrategyContext = { nowMs, operation: now === undefined ? 'create' : 'update', subresource: '', random: { uid: () => randomUUID(), suffix: () => '' }, ranges }
+  const context: StrategyContext = { nowMs, operation: now === undefined ? 'create' : 'update', subresource: '', random: { uid: () => randomUUID(), suffix: () => '' }, ranges, stored: storedIn(world) }
   const allocate = (wanted: JsonObject): JsonObject => definition.allocate?.(wanted, now, (key) => isTaken(allocationKey(key)), context) ?? wanted
   try {
     return allocate(object)
@@ -78,6 +78,11 @@ function allocated(definition: ResourceDefinition, object: JsonObject, now: Json
     return allocate(withoutOwn(object))
   }
 }
+
+const storedIn = ({ state, now }: World): StoredObjects => ({
+  find: (group, resource, name) => now(`/registry/${group}/${resource}/${encodeURIComponent(name)}`),
+  all: (group, resource) => state.range(`/registry/${group}/${resource}/`).items.map(({ key }) => now(key)).filter((object) => object !== undefined),
+})
 
 const withoutOwn = (service: JsonObject): JsonObject => mapField(service, 'spec', (spec) =>
   mapItems(withFields(spec, { clusterIP: undefined, clusterIPs: undefined, healthCheckNodePort: undefined }), 'ports', (port) => withFields(port, { nodePort: undefined })))

@@ -1,5 +1,6 @@
 // The EndpointSlices of Endpoints that people write for a Service without a selector, such as a database outside the cluster.
 // The proxies and DNS read slices only. Pure. Source: Kubernetes concepts, EndpointSlices (EndpointSlice mirroring).
+import { plainAddress } from '../../objects/address-ranges.ts'
 import { serviceNameLabel } from '../../objects/services/endpoints.ts'
 import type { EndpointAddress, Endpoints, Service } from '../../objects/generated/core-v1.ts'
 import type { Endpoint, EndpointSlice } from '../../objects/generated/discovery-v1.ts'
@@ -50,4 +51,6 @@ function groupsOf(endpoints: Endpoints): Iterable<SliceGroup> {
   return groups.values()
 }
 
-const endpointOf = ({ ip, hostname, nodeName, targetRef }: EndpointAddress, ready: boolean): Endpoint => ({ addresses: [ip], conditions: { ready }, hostname, nodeName, targetRef })
+/** A slice takes an address in its canonical form only. */
+const endpointOf = ({ ip, hostname, nodeName, targetRef }: EndpointAddress, ready: boolean): Endpoint =>
+  ({ addresses: [plainAddress(ip) ?? ip], conditions: { ready }, hostname, nodeName, targetRef })

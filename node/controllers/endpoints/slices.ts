@@ -1,7 +1,7 @@
 // Which EndpointSlices a Service should have, as changes to those that it has: one endpoint a Pod, grouped by family and by the
 // numbers that the Service's ports have on the Pods. Pure. Source: Kubernetes concepts, EndpointSlices (labels, conditions).
 import type { Node, Pod, Service } from '../../objects/generated/core-v1.ts'
-import type { Endpoint, EndpointSlice } from '../../objects/generated/discovery-v1.ts'
+import type { Endpoint, EndpointHints, EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { zoneOf } from '../../objects/node-address.ts'
 import { controllerReference } from '../../objects/pods/owners.ts'
 import { serviceNameLabel } from '../../objects/services/endpoints.ts'
@@ -37,7 +37,7 @@ function groupsOf(view: SlicesView): Iterable<SliceGroup> {
     for (const address of addresses) {
       const key = keyOfGroup(family, address.ports)
       const group = groups.get(key) ?? { family, ports: address.ports, endpoints: [] }
-      group.endpoints.push(endpointOf(address, view.node, view.service.spec?.trafficDistribution === 'PreferClose'))
+      group.endpoints.push(endpointOf(address, view.node, view.service.spec?.trafficDistribution))
       groups.set(key, group)
     }
   }
@@ -50,8 +50,16 @@ function sliceLabels(service: Service): { readonly [key: string]: string } {
   return { ...own, ...headless, [serviceNameLabel]: service.metadata.name ?? '', [managedByLabel]: managedBy }
 }
 
-function endpointOf(address: PodAddress, node: (name: string) => Node | undefined, prefersClose: boolean): Endpoint {
+function endpointOf(address: PodAddress, node: (name: string) => Node | undefined, distribution: string | undefined): Endpoint {
   const zone = address.nodeName === undefined ? undefined : zoneOf(node(address.nodeName))
   const { ready, serving, terminating, nodeName, hostname, target } = address
-  return { addresses: [address.address], conditions: { ready, serving, terminating }, hostname, nodeName, targetRef: target, zone, ...(prefersClose && ready && zone !== undefined ? { hints: { forZones: [{ name: zone }] } } : {}) }
+  const hints = ready ? hintsOf(distribution, zone, nodeName) : undefined
+  return { addresses: [address.address], conditions: { ready, serving, terminating }, hostname, nodeName, targetRef: target, zone, ...(hints && { hints }) }
+}
+
+/** For whom an endpoint is meant. Every distribution prefers the zone: that is where `PreferSameNode` goes if a Node has no endpoint. */
+function hintsOf(distribution: string | undefined, zone: string | undefined, nodeName: string | undefined): EndpointHints | undefined {
+  if (distribution === undefined) return undefined
+  const forZones = zone === undefined ? undefined : { forZones: [{ name: zone }] }
+  return distribution === 'PreferSameNode' && nodeName !== undefined ? { ...forZones, forNodes: [{ name: nodeName }] } : forZones
 }

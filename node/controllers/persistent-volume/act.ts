@@ -2,11 +2,11 @@
 // made from an old copy is refused and made again. What deletes data is asked of the API first.
 import { ifAlreadyExists, ifNotFound } from '../../client/errors.ts'
 import type { Informer } from '../../client/informer.ts'
-import { keyOf } from '../../client/object-cache.ts'
 import { persistentVolumeClaims as claimType, persistentVolumes as volumeType } from '../../client/resource-types.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import { bindCompleted, boundByController, claimToRemake, olderStorageProvisioner, selectedNode, storageProvisioner } from '../../objects/volumes/annotations.ts'
 import type { ControllerDeps } from '../controller.ts'
+import { setFinalizers } from '../finalizers.ts'
 import { deleteObject } from '../writing.ts'
 import type { ClaimStep, VolumeStep } from './types.ts'
 
@@ -35,8 +35,11 @@ const byUs = (chosen: boolean): object => (chosen ? { [boundByController]: 'yes'
 export async function actOnClaim(deps: ActDeps, claim: PersistentVolumeClaim, step: ClaimStep): Promise<void> {
   const { name = '', namespace, uid } = claim.metadata
   switch (step.kind) {
-    case 'finalizers': return patchClaimEnd(deps, claim, step.finalizers)
-    case 'status': return patchClaim(deps, claim, { status: { phase: step.status.phase, accessModes: step.status.accessModes ?? null, capacity: step.status.capacity ?? null } })
+    case 'finalizers': return setFinalizers(deps.client, deps.claims, claim, step.finalizers)
+    case 'status': {
+      const { accessModes = null, capacity = null, ...rest } = step.status
+      return patchClaim(deps, claim, { status: { ...rest, accessModes, capacity } })
+    }
     case 'assign class': return patchClaim(deps, claim, { spec: { storageClassName: step.name } })
     case 'take': {
       const claimRef = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid, resourceVersion: claim.metadata.resourceVersion }
@@ -53,20 +56,12 @@ export async function actOnClaim(deps: ActDeps, claim: PersistentVolumeClaim, st
   }
 }
 
-async function patchClaimEnd(deps: ActDeps, claim: PersistentVolumeClaim, finalizers: readonly string[]): Promise<void> {
-  const { name = '', namespace, uid } = claim.metadata
-  const changed = await deps.client.resource(claimType).patch(name, namespace, { metadata: { ...as(claim), finalizers } })
-  if (finalizers.length === 0) deps.claims.assumeDeleted(keyOf(claim), uid)
-  else deps.claims.assume(changed)
-}
-
 async function createVolume(deps: ActDeps, volume: PersistentVolume): Promise<void> {
   await deps.client.resource(volumeType).create(volume).then((made) => deps.volumes.assume(made), ifAlreadyExists(undefined))
 }
 
 /** Writes one step of a volume. */
 export async function actOnVolume(deps: ActDeps, volume: PersistentVolume, step: VolumeStep): Promise<void> {
-  const { name = '', uid } = volume.metadata
   switch (step.kind) {
     case 'phase': return patchVolume(deps, volume, { status: { phase: step.phase, message: step.message ?? null } })
     case 'release': {
@@ -79,11 +74,7 @@ export async function actOnVolume(deps: ActDeps, volume: PersistentVolume, step:
     case 'delete':
       await deleteObject(deps.client, deps.volumes, volume, { resourceVersion: volume.metadata.resourceVersion })
       return
-    case 'finalizers': {
-      const changed = await deps.client.resource(volumeType).patch(name, undefined, { metadata: { ...as(volume), finalizers: step.finalizers } })
-      if (step.finalizers.length === 0) deps.volumes.assumeDeleted(name, uid)
-      else deps.volumes.assume(changed)
-    }
+    case 'finalizers': return setFinalizers(deps.client, deps.volumes, volume, step.finalizers)
   }
 }
 

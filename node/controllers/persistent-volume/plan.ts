@@ -7,7 +7,7 @@ import { sameJson } from '../../objects/pods/fnv.ts'
 import { compareQuantities, quantity } from '../../objects/quantity.ts'
 import { boundByController, claimProtection, storageProvisioner } from '../../objects/volumes/annotations.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
-import { bestVolume, classNameOf, isBound, isDelayed, isMeantFor, mismatch, selectedNodeOf } from '../../objects/volumes/matching.ts'
+import { attributesClassOf, bestVolume, classNameOf, isBound, isDelayed, isMeantFor, mismatch, selectedNodeOf } from '../../objects/volumes/matching.ts'
 import { planLoss } from './loss.ts'
 import { planProvisioning } from './provisioning.ts'
 import { type ClaimPlan, type Tell, warn } from './types.ts'
@@ -60,7 +60,7 @@ function planBound(view: ClaimView): ClaimPlan {
   const lost = (reason: string, message: string): ClaimPlan => withStatus(claim, { phase: 'Lost' }, warn(reason, message))
   if (named === undefined) return lost('ClaimLost', 'Bound claim has lost its PersistentVolume. Data on the volume is lost!')
   const reference = named.spec?.claimRef
-  if (reference === undefined) return { step: { kind: 'take', volume: named, chosen: false } }
+  if (reference === undefined) return { step: { kind: 'take', volume: named, chosen: true } }
   if (reference.uid !== claim.metadata.uid) return lost('ClaimMisbound', 'Two claims are bound to the same volume, this one is bound incorrectly')
   const loss = planLoss(view, named)
   if (loss !== undefined) return loss
@@ -71,8 +71,18 @@ function planBound(view: ClaimView): ClaimPlan {
   // A driver's volume grows before the file system on it does: whoever makes that larger says so in the claim.
   const { phase, capacity } = claim.status ?? {}
   const isOthers = phase === 'Bound' && capacity !== undefined && !isOwnVolume(named)
-  const tell = isOthers && isLarger(capacity) ? inform('ExternalExpanding', 'waiting for an external controller to expand this PVC') : undefined
-  return withStatus(claim, { phase: 'Bound', accessModes: named.spec?.accessModes, capacity: isOthers ? capacity : named.spec?.capacity }, tell)
+  const expanding = isOthers && isLarger(capacity) ? inform('ExternalExpanding', 'waiting for an external controller to expand this PVC') : undefined
+  // From then on the driver's resizer says which attributes the volume has.
+  const attributes = phase === 'Bound' ? undefined : named.spec?.volumeAttributesClassName
+  const status = { phase: 'Bound', accessModes: named.spec?.accessModes, capacity: isOthers ? capacity : named.spec?.capacity }
+  return withStatus(claim, attributes === undefined ? status : { ...status, currentVolumeAttributesClassName: attributes }, expanding ?? unmodifiable(claim, named))
+}
+
+/** Only a CSI driver changes the attributes of a volume: for any other nobody would ever answer. */
+function unmodifiable(claim: PersistentVolumeClaim, volume: PersistentVolume): Tell | undefined {
+  const wanted = attributesClassOf(claim)
+  if (wanted === '' || volume.spec?.csi !== undefined) return undefined
+  return warn('VolumeModifyFailed', `the VolumeAttributesClass "${wanted}" has no effect: only volumes of CSI drivers have attributes. Remove spec.volumeAttributesClassName`)
 }
 
 /** A claim that asks for a volume by name. */
@@ -106,6 +116,8 @@ function planUnbound(view: ClaimView): ClaimPlan {
   if (className === '') return pending(inform('FailedBinding', 'no persistent volumes available for this claim and no storage class is set'))
   if (storageClass === undefined) return pending(warn('ProvisioningFailed', `storageclass.storage.k8s.io "${className}" not found`))
   const made = planProvisioning(view, storageClass)
+  // The class of volumes that are made by hand: the scheduler chooses one with the first Pod.
+  if (isWaiting && storageClass.provisioner === 'kubernetes.io/no-provisioner') return pending(waiting(users))
   // What can never be made is said at once, not when the first Pod comes.
   if (made.kind === 'never') return pending(warn('ProvisioningFailed', `failed to provision volume with StorageClass "${className}": ${made.reason}`))
   if (made.kind === 'snapshot') return pending(inform('WaitForSnapshot', `waiting for the volume that is made from the VolumeSnapshot "${made.snapshot}"`))

@@ -8,6 +8,7 @@ import { addressRange, addressText, plainAddress } from '../../objects/address-r
 import { endpointsIn } from '../../objects/services/endpoints.ts'
 import { servesEveryPort } from '../../objects/services/every-port.ts'
 import { familiesOf, type Family, familyOf } from '../../objects/services/ip-families.ts'
+import { sourceRangesOf } from '../../objects/services/load-balancer.ts'
 
 /** Kubernetes API reference, ClientIPConfig: three hours. */
 const defaultStickySeconds = 10_800
@@ -101,6 +102,8 @@ interface Candidate {
   readonly serving: boolean
   /** Zones that it is meant for; empty: for all. */
   readonly zones: readonly string[]
+  /** The same for Nodes. */
+  readonly nodes: readonly string[]
 }
 
 /** An address that somebody wrote, as it may stand in rules: text that is none must never become part of them. Undefined when it is not of the family. */
@@ -121,7 +124,7 @@ function candidates(port: ServicePort, family: Family, slices: readonly Endpoint
       const address = addressOf(endpoint.addresses[0], family)
       if (address === undefined) continue
       const node = endpoint.nodeName ?? nodeByAddress.get(address) ?? ''
-      found.set(`${address}:${number}`, { backend: { address, port: number }, node, ...conditions(endpoint), zones: (endpoint.hints?.forZones ?? []).map(({ name }) => name) })
+      found.set(`${address}:${number}`, { backend: { address, port: number }, node, ...conditions(endpoint), ...hints(endpoint) })
     }
   }
   return [...found.values()]
@@ -132,20 +135,28 @@ const conditions = (endpoint: Endpoint): { readonly ready: boolean; readonly ser
   serving: endpoint.conditions?.serving !== false && endpoint.conditions?.terminating === true,
 })
 
+const hints = (endpoint: Endpoint): Pick<Candidate, 'zones' | 'nodes'> => ({
+  zones: (endpoint.hints?.forZones ?? []).map(({ name }) => name),
+  nodes: (endpoint.hints?.forNodes ?? []).map(({ name }) => name),
+})
+
 type Here = Pick<ProxyInput, 'self' | 'zone'>
 
-/** Those for this node's zone, where every endpoint is meant for one and there is one for this. Kubernetes, Service, "Traffic distribution". */
-function near(all: readonly Candidate[], zone: string | undefined): readonly Candidate[] {
-  if (zone === undefined || all.some((one) => one.zones.length === 0)) return all
-  const own = all.filter((one) => one.zones.includes(zone))
-  return own.length > 0 ? own : all
+/** Those that are meant for the place; undefined if none is, or if not all say for which they are. */
+function meantFor(all: readonly Candidate[], scope: 'zones' | 'nodes', place: string | undefined): readonly Candidate[] | undefined {
+  if (place === undefined || all.some((one) => one[scope].length === 0)) return undefined
+  const own = all.filter((one) => one[scope].includes(place))
+  return own.length > 0 ? own : undefined
 }
 
+/** Those for this node, else those for its zone, else all. Kubernetes, Service, "Traffic distribution". */
+const near = (all: readonly Candidate[], { self, zone }: Here): readonly Candidate[] => meantFor(all, 'nodes', self) ?? meantFor(all, 'zones', zone) ?? all
+
 /** Ready ones; where there are none, those that end but still serve (as kube-proxy does); suspended nodes subtracted unless nothing is left, and of the rest the near ones. */
-function choose(all: readonly Candidate[], out: Suspension, { self, zone }: Here): readonly Backend[] {
+function choose(all: readonly Candidate[], out: Suspension, here: Here): readonly Backend[] {
   const ready = all.filter((c) => c.ready)
   const usable = ready.length > 0 ? ready : all.filter((c) => c.serving)
-  return near(trusted(usable, out, self), zone)
+  return near(trusted(usable, out, here.self), here)
     .map((c) => c.backend)
     .sort((a, b) => (a.address === b.address ? a.port - b.port : a.address < b.address ? -1 : 1))
 }
@@ -162,7 +173,7 @@ export function servingBackends(service: Service, port: ServicePort, input: Serv
 
 /** Networks of the family that lie in no other of them, since nft takes no overlapping ones; undefined when everybody may come. */
 function sourcesOf(service: Service, family: Family): readonly string[] | undefined {
-  const texts = (service.spec?.loadBalancerSourceRanges ?? []).map((text) => text.trim())
+  const texts = sourceRangesOf(service)
   if (texts.length === 0) return undefined
   const ranges = texts.filter((text) => familyOf(text) === family).flatMap((text) => addressRange(text) ?? [])
   const widest = ranges.filter((range, at) => !ranges.some((other, i) => i !== at && other.first <= range.first && range.last <= other.last && (i < at || other.first !== range.first || other.last !== range.last)))

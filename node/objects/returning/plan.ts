@@ -33,6 +33,7 @@ export interface ReturnPlan {
 /** What others need, before them; kinds that are not here come between the two. */
 const first = [
   '/Namespace', 'apiextensions.k8s.io/CustomResourceDefinition', 'scheduling.k8s.io/PriorityClass', 'storage.k8s.io/StorageClass', 'node.k8s.io/RuntimeClass', '/PersistentVolume',
+  'networking.k8s.io/ServiceCIDR', 'storage.k8s.io/VolumeAttributesClass',
   '/ServiceAccount', '/Secret', '/ConfigMap', 'rbac.authorization.k8s.io/ClusterRole', 'rbac.authorization.k8s.io/Role', 'rbac.authorization.k8s.io/ClusterRoleBinding',
   'rbac.authorization.k8s.io/RoleBinding', '/LimitRange', 'networking.k8s.io/NetworkPolicy', '/PersistentVolumeClaim', '/Service',
 ]

@@ -10,6 +10,9 @@ import { bindCompleted, hostnameLabel, selectedNode } from './annotations.ts'
 /** The name of the class that a claim or a volume belongs to; empty for none. */
 export const classNameOf = (object: { readonly spec?: { readonly storageClassName?: string | undefined } | undefined }): string => object.spec?.storageClassName ?? ''
 
+/** The same for its VolumeAttributesClass. */
+export const attributesClassOf = (object: PersistentVolume | PersistentVolumeClaim): string => object.spec?.volumeAttributesClassName ?? ''
+
 /** Whether both sides of the claim's binding are written. */
 export const isBound = (claim: PersistentVolumeClaim): boolean =>
   (claim.spec?.volumeName ?? '') !== '' && claim.metadata.annotations?.[bindCompleted] !== undefined
@@ -47,6 +50,7 @@ const sizeOf = (amounts: { readonly [name: string]: string } | undefined): strin
 export function mismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (compareQuantities(quantity(sizeOf(volume.spec?.capacity)), quantity(sizeOf(claim.spec?.resources?.requests))) < 0) return 'requested PV is too small'
   if (classNameOf(volume) !== classNameOf(claim)) return 'storageClassName does not match'
+  if (attributesClassOf(volume) !== attributesClassOf(claim)) return 'volumeAttributesClassName does not match'
   if ((volume.spec?.volumeMode ?? 'Filesystem') !== (claim.spec?.volumeMode ?? 'Filesystem')) return 'incompatible volumeMode'
   const modes = volume.spec?.accessModes ?? []
   return (claim.spec?.accessModes ?? []).every((mode) => modes.includes(mode)) ? undefined : 'incompatible accessMode'

@@ -1,9 +1,9 @@
 // What the four kinds of role-based access control share: rules of roles, subjects of bindings, the reference to a role.
 // It checks their form; who may do what is decided by node/identity. Source: the Kubernetes API reference, RBAC.
-import { has, isEqual, listIn, mapField, mapItems, objectIn, objectsIn, stringIn, stringsIn, withDefaults } from '../../objects/access.ts'
+import { has, isEqual, listIn, mapField, mapItems, objectIn, objectsIn, stringIn, stringsIn, withTexts } from '../../objects/access.ts'
 import { dnsSubdomain, pathSegment } from '../../objects/names.ts'
 import { age, name } from '../cells.ts'
-import { FieldErrors, goStrings, verbatim } from '../field-errors.ts'
+import type { FieldErrors } from '../field-errors.ts'
 import { createdAt } from '../kind.ts'
 import { validateLabelSelector } from '../label-selectors.ts'
 import type { ClusterRole, Role, RoleBinding, RoleRef, Subject } from '../../objects/generated/rbac-v1.ts'
@@ -22,9 +22,9 @@ export function validateRules(errors: FieldErrors, role: JsonOf<Role>, namespace
     const resources = stringsIn(rule, 'resources')
     if (stringsIn(rule, 'verbs').length === 0) errors.required(`${path}.verbs`, 'verbs must contain at least one value')
     if (urls.length > 0) {
-      if (namespaced) errors.invalid(`${path}.nonResourceURLs`, verbatim(goStrings(urls)), 'namespaced rules cannot apply to non-resource URLs')
+      if (namespaced) errors.invalid(`${path}.nonResourceURLs`, urls, 'namespaced rules cannot apply to non-resource URLs')
       if (groups.length > 0 || resources.length > 0 || stringsIn(rule, 'resourceNames').length > 0) {
-        errors.invalid(`${path}.nonResourceURLs`, verbatim(goStrings(urls)), 'rules cannot apply to both regular resources and non-resource URLs')
+        errors.invalid(`${path}.nonResourceURLs`, urls, 'rules cannot apply to both regular resources and non-resource URLs')
       }
       continue
     }
@@ -35,10 +35,10 @@ export function validateRules(errors: FieldErrors, role: JsonOf<Role>, namespace
 
 /** Groups of a binding that follow from the kinds that it names. */
 export function bindingDefaults(binding: JsonOf<RoleBinding>): JsonObject {
-  const referring = mapField(binding, 'roleRef', (ref) => (stringIn(ref, 'apiGroup') === '' ? { ...ref, apiGroup: rbacGroup } : ref))
+  const referring = mapField(binding, 'roleRef', (ref) => withTexts(ref, { apiGroup: rbacGroup }))
   return mapItems(referring, 'subjects', (subject) => {
     const isOwn = ['User', 'Group'].includes(stringIn(subject, 'kind'))
-    return isOwn ? withDefaults(subject, { apiGroup: rbacGroup }) : subject
+    return isOwn ? withTexts(subject, { apiGroup: rbacGroup }) : subject
   })
 }
 
@@ -50,11 +50,10 @@ export function validateBinding(errors: FieldErrors, binding: JsonOf<RoleBinding
   if (stringIn(ref, 'name') === '') errors.required('roleRef.name')
   else errors.each('roleRef.name', stringIn(ref, 'name'), pathSegment(stringIn(ref, 'name')))
   for (const [at, subject] of objectsIn(binding, 'subjects').entries()) validateSubject(errors, subject, `subjects[${at}]`, roleKinds.includes('Role'))
-  if (old !== undefined && !isEqual(ref, objectIn(old, 'roleRef'))) errors.invalid('roleRef', verbatim(goRoleRef(ref)), 'cannot change roleRef')
+  if (old !== undefined && !isEqual(ref, objectIn(old, 'roleRef'))) errors.invalid('roleRef', shownRole(ref), 'cannot change roleRef')
 }
 
-const goRoleRef = (ref: JsonOf<RoleRef>): string =>
-  `rbac.RoleRef{APIGroup:${JSON.stringify(stringIn(ref, 'apiGroup'))}, Kind:${JSON.stringify(stringIn(ref, 'kind'))}, Name:${JSON.stringify(stringIn(ref, 'name'))}}`
+const shownRole = (ref: JsonOf<RoleRef>): Json => ({ APIGroup: stringIn(ref, 'apiGroup'), Kind: stringIn(ref, 'kind'), Name: stringIn(ref, 'name') })
 
 function validateSubject(errors: FieldErrors, subject: JsonOf<Subject>, path: string, namespaced: boolean): void {
   const own = stringIn(subject, 'name')
@@ -91,6 +90,9 @@ export function validateAggregation(errors: FieldErrors, role: JsonOf<ClusterRol
     errors.required('aggregationRule.clusterRoleSelectors', 'at least one clusterRoleSelector required if aggregationRule is non-nil')
   }
   for (const [at, selector] of objectsIn(role, 'aggregationRule', 'clusterRoleSelectors').entries()) {
-    validateLabelSelector(errors, selector, `aggregationRule.clusterRoleSelectors[${at}]`)
+    const path = `aggregationRule.clusterRoleSelectors[${at}]`
+    const found = errors.count()
+    validateLabelSelector(errors, selector, path)
+    if (errors.count() > found) errors.invalid(path, null, 'invalid label selector.')
   }
 }

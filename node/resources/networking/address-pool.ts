@@ -5,11 +5,12 @@ import { addressRange, overlaps } from '../../objects/address-ranges.ts'
 import { has, isTrue, listIn, mapField, objectIn, stringsIn, withDefaults } from '../../objects/access.ts'
 import { podNetworkIpv6 } from '../../objects/services/ip-families.ts'
 import type { AddressPool } from '../../objects/services/address-pool.ts'
+import { serviceNetworkIpv6 } from '../../objects/services/service-ranges.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import { age, name, orNone } from '../cells.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
-import { rangesOf, serviceNetworkIpv6 } from '../ranges.ts'
+import { rangesOf } from '../ranges.ts'
 
 function validate(errors: FieldErrors, pool: JsonOf<AddressPool>): void {
   if (!has(pool, 'spec', 'addresses') || listIn(pool, 'spec', 'addresses').length === 0) errors.required('spec.addresses', 'a pool has at least one range')

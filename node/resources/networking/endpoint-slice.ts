@@ -1,85 +1,111 @@
 // Endpoint slices: parts of the addresses behind a Service, with what is known of each. The proxy and the name server of
 // every peer follow them.
-import { has, mapItems, numberIn, objectsIn, stringIn, stringsIn, withDefaults } from '../../objects/access.ts'
-import { dnsLabel, dnsSubdomain, qualifiedName } from '../../objects/names.ts'
-import { isIp, isIpv4, isIpv6, specialRange } from '../addresses.ts'
+import { isEqual, mapField, mapItems, numberIn, objectIn, objectsIn, stringIn, stringsIn, withDefaults, withFields } from '../../objects/access.ts'
+import { dnsLabel, dnsSubdomain, labelValueErrors, qualifiedName } from '../../objects/names.ts'
+import { familyOf } from '../../objects/services/ip-families.ts'
+import { canonicalIpErrors, ipErrors } from '../address-checks.ts'
 import { age, name } from '../cells.ts'
+import { checkIfSet, checkUnlessEmpty, checkWord, repetitions, type TextRule } from '../field-checks.ts'
 import { defineKind } from '../kind.ts'
-import { endpointAddressesMost, sliceEndpointsMost, slicePortsMost } from '../limits.ts'
+import { endpointAddressesMost, endpointHintsMost, sliceEndpointsMost, slicePortsMost } from '../limits.ts'
+import { protocols, shortList, validateReachable } from './endpoint-checks.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import type { Endpoint, EndpointPort, EndpointSlice } from '../../objects/generated/discovery-v1.ts'
+import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 
-const protocols: readonly string[] = ['SCTP', 'TCP', 'UDP']
-const addressTypes: readonly string[] = ['FQDN', 'IPv4', 'IPv6']
-const shownMost = 3
+type Slice = JsonOf<EndpointSlice>
 
-function validateAddress(errors: FieldErrors, type: string, address: string, path: string): void {
-  if (type === 'FQDN') {
-    errors.each(path, address, dnsSubdomain(address))
-    return
+const addressTypes: readonly string[] = ['FQDN', 'IPv4', 'IPv6']
+const hintRules: readonly (readonly ['forZones' | 'forNodes', TextRule])[] = [['forZones', labelValueErrors], ['forNodes', dnsSubdomain]]
+
+/** This version of the API cannot write `deprecatedTopology`. Labels say whose slice it is, so a change of them is a new generation. */
+function prepare(given: Slice, old: Slice | undefined): JsonObject {
+  const slice = mapItems(given, 'endpoints', (endpoint) => withFields(endpoint, { deprecatedTopology: undefined }))
+  if (old === undefined || isEqual(objectIn(slice, 'metadata', 'labels'), objectIn(old, 'metadata', 'labels'))) return slice
+  return mapField(slice, 'metadata', (metadata) => withFields(metadata, { generation: (numberIn(old, 'metadata', 'generation') ?? 0) + 1 }))
+}
+
+function validateDomainName(errors: FieldErrors, path: string, text: string): void {
+  if (text === '') return errors.required(path)
+  const domain = text.replace(/\.$/, '')
+  const labels = domain.split('.')
+  const tooLong = labels.find((label) => dnsLabel(label).length > 0)
+  if (dnsSubdomain(domain).length > 0) errors.invalid(path, domain, dnsSubdomain(domain).join())
+  else if (labels.length < 2) errors.invalid(path, domain, 'should be a domain with at least two segments separated by dots')
+  else if (tooLong !== undefined) errors.invalid(path, tooLong, dnsLabel(tooLong).join())
+}
+
+function validateAddresses(errors: FieldErrors, type: string, addresses: readonly string[], path: string): void {
+  if (addresses.length === 0) errors.required(path, 'must contain at least 1 address')
+  if (addresses.length > endpointAddressesMost) errors.tooMany(path, addresses.length, endpointAddressesMost)
+  for (const [at, address] of addresses.entries()) {
+    if (type === 'FQDN') validateDomainName(errors, `${path}[${at}]`, address)
+    if (type !== 'IPv4' && type !== 'IPv6') continue
+    const wrong = type === 'IPv4' ? ipErrors(address) : canonicalIpErrors(address)
+    errors.each(`${path}[${at}]`, address, wrong)
+    if (wrong.length > 0) continue
+    if (familyOf(address) !== type) errors.invalid(path, address, `must be an ${type} address`)
+    validateReachable(errors, `${path}[${at}]`, address)
   }
-  const isRight = type === 'IPv4' ? isIpv4(address) : type === 'IPv6' ? isIpv6(address) : true
-  if (!isRight) errors.invalid(path, address, `must be a valid ${type} address`)
-  if (!isRight && (type === 'IPv6' || !isIp(address))) {
-    if (!isIp(address)) errors.invalid(path, address, 'must be a valid IP address')
-    return
+}
+
+function validateHints(errors: FieldErrors, endpoint: JsonOf<Endpoint>, path: string): void {
+  for (const [field, rule] of hintRules) {
+    const names = objectsIn(endpoint, 'hints', field).map((hint) => stringIn(hint, 'name'))
+    if (names.length > endpointHintsMost) return errors.tooMany(`${path}.${field}`, names.length, endpointHintsMost)
+    const isRepeated = repetitions()
+    for (const [at, own] of names.entries()) {
+      if (isRepeated(own)) errors.duplicate(`${path}.${field}[${at}].name`, own)
+      errors.each(`${path}.${field}[${at}].name`, own, rule(own))
+    }
   }
-  const special = specialRange(address)
-  if (special !== undefined) errors.invalid(path, address, special)
 }
 
 function validateEndpoints(errors: FieldErrors, type: string, list: readonly JsonOf<Endpoint>[]): void {
-  if (list.length > sliceEndpointsMost) errors.tooMany('endpoints', list.length, sliceEndpointsMost)
+  if (list.length > sliceEndpointsMost) return errors.tooMany('endpoints', list.length, sliceEndpointsMost)
   for (const [at, endpoint] of list.entries()) {
     const path = `endpoints[${at}]`
-    const addresses = stringsIn(endpoint, 'addresses')
-    if (addresses.length === 0) errors.required(`${path}.addresses`, 'must contain at least 1 address')
-    if (addresses.length > endpointAddressesMost) errors.tooMany(`${path}.addresses`, addresses.length, endpointAddressesMost)
-    for (const [index, address] of addresses.entries()) validateAddress(errors, type, address, `${path}.addresses[${index}]`)
-    if (has(endpoint, 'nodeName')) errors.each(`${path}.nodeName`, stringIn(endpoint, 'nodeName'), dnsSubdomain(stringIn(endpoint, 'nodeName')))
-    if (has(endpoint, 'hostname')) errors.each(`${path}.hostname`, stringIn(endpoint, 'hostname'), dnsLabel(stringIn(endpoint, 'hostname')))
+    validateAddresses(errors, type, stringsIn(endpoint, 'addresses'), `${path}.addresses`)
+    checkIfSet(errors, `${path}.nodeName`, endpoint.nodeName, dnsSubdomain)
+    checkIfSet(errors, `${path}.hostname`, endpoint.hostname, dnsLabel)
+    if (endpoint.hints !== undefined) validateHints(errors, endpoint, `${path}.hints`)
   }
 }
 
 function validatePorts(errors: FieldErrors, ports: readonly JsonOf<EndpointPort>[]): void {
-  if (ports.length > slicePortsMost) errors.tooMany('ports', ports.length, slicePortsMost)
-  const names = new Set<string>()
+  if (ports.length > slicePortsMost) return errors.tooMany('ports', ports.length, slicePortsMost)
+  const isRepeated = repetitions()
   for (const [at, port] of ports.entries()) {
     const own = stringIn(port, 'name')
-    if (own !== '') errors.each(`ports[${at}].name`, own, dnsLabel(own))
-    if (names.has(own)) errors.duplicate(`ports[${at}].name`, own)
-    names.add(own)
-    errors.oneOf(`ports[${at}].protocol`, stringIn(port, 'protocol'), protocols)
-    const protocol = stringIn(port, 'appProtocol')
-    if (has(port, 'appProtocol')) errors.each(`ports[${at}].appProtocol`, protocol, qualifiedName(protocol))
+    checkUnlessEmpty(errors, `ports[${at}].name`, own, dnsLabel)
+    if (isRepeated(own)) errors.duplicate(`ports[${at}].name`, own)
+    checkWord(errors, `ports[${at}].protocol`, port.protocol, protocols)
+    checkIfSet(errors, `ports[${at}].appProtocol`, port.appProtocol, qualifiedName)
   }
 }
 
-function validate(errors: FieldErrors, object: JsonOf<EndpointSlice>, old: JsonOf<EndpointSlice> | undefined): void {
-  const type = stringIn(object, 'addressType')
-  if (type === '') errors.required('addressType')
-  else if (!addressTypes.includes(type)) errors.notSupported('addressType', type, addressTypes)
-  if (addressTypes.includes(type)) validateEndpoints(errors, type, objectsIn(object, 'endpoints'))
-  validatePorts(errors, objectsIn(object, 'ports'))
-  if (old !== undefined && stringIn(old, 'addressType') !== type) errors.invalid('addressType', type, 'field is immutable')
+function validate(errors: FieldErrors, slice: Slice, old: Slice | undefined): void {
+  const type = stringIn(slice, 'addressType')
+  errors.oneOf('addressType', type, addressTypes)
+  validatePorts(errors, objectsIn(slice, 'ports'))
+  if (old === undefined || !isEqual(slice.endpoints, old.endpoints)) validateEndpoints(errors, type, objectsIn(slice, 'endpoints'))
+  if (old !== undefined) errors.immutable('addressType', type, stringIn(old, 'addressType'))
 }
 
-function shorten(texts: readonly string[]): string {
-  if (texts.length === 0) return '<unset>'
-  return texts.length <= shownMost ? texts.join(',') : `${texts.slice(0, shownMost).join(',')} + ${texts.length - shownMost} more...`
-}
-
-const portText = (port: JsonOf<EndpointPort>): string => String(numberIn(port, 'port') ?? stringIn(port, 'name') ?? '*')
+const orUnset = (texts: readonly string[]): string => (texts.length === 0 ? '<unset>' : shortList(texts))
+const portText = (port: JsonOf<EndpointPort>): string => String(numberIn(port, 'port') ?? stringIn(port, 'name'))
 
 export const endpointSlices = defineKind({
   key: 'discovery.k8s.io/v1/endpointslices',
   definition: 'io.k8s.api.discovery.v1.EndpointSlice',
   hasGeneration: true,
   defaults: (object) => mapItems(object, 'ports', (port) => withDefaults(port, { name: '', protocol: 'TCP' })),
+  prepare,
   validate,
+  warnings: ({ addressType }, old) => (addressType === 'FQDN' && old === undefined ? ['spec.addressType: FQDN endpoints are deprecated'] : []),
   cells: (object, nowMs) => [
-    name(object), stringIn(object, 'addressType'), shorten(objectsIn(object, 'ports').map(portText)),
-    shorten(objectsIn(object, 'endpoints').flatMap((endpoint) => [...stringsIn(endpoint, 'addresses')])), age(object, nowMs),
+    name(object), stringIn(object, 'addressType'), orUnset(objectsIn(object, 'ports').map(portText)),
+    orUnset(objectsIn(object, 'endpoints').flatMap((endpoint) => stringsIn(endpoint, 'addresses'))), age(object, nowMs),
   ],
 })

@@ -1,50 +1,50 @@
 // Endpoints: the addresses behind a Service, in the form that older clients read. EndpointSlices are what Shoal uses itself.
-import { mapItems, numberIn, objectsIn, stringIn, withDefaults } from '../../objects/access.ts'
-import { dnsLabel, portNumber } from '../../objects/names.ts'
-import { isIp, notAnIp, specialRange } from '../addresses.ts'
+import { mapItems, numberIn, objectsIn, stringIn, withTexts } from '../../objects/access.ts'
+import { dnsLabel, dnsSubdomain, portNumber, qualifiedName } from '../../objects/names.ts'
+import { ipWarnings, validateIp } from '../address-checks.ts'
 import { age, name, orNone } from '../cells.ts'
+import { checkIfSet, checkUnlessEmpty } from '../field-checks.ts'
 import { defineKind } from '../kind.ts'
+import { protocols, shortList, validatePortName, validateReachable } from './endpoint-checks.ts'
 import type { FieldErrors } from '../field-errors.ts'
-import type { EndpointAddress, EndpointPort, Endpoints } from '../../objects/generated/core-v1.ts'
+import type { EndpointAddress, EndpointPort, Endpoints, EndpointSubset } from '../../objects/generated/core-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import type { ResourceDefinition } from '../types.ts'
 
-const protocols: readonly string[] = ['SCTP', 'TCP', 'UDP']
-const shownMost = 3
-
-function validateAddress(errors: FieldErrors, address: JsonOf<EndpointAddress>, path: string): void {
-  const ip = stringIn(address, 'ip')
-  const hostname = stringIn(address, 'hostname')
-  if (hostname !== '') errors.each(`${path}.hostname`, hostname, dnsLabel(hostname))
-  if (isIp(ip)) {
-    const special = specialRange(ip)
-    if (special !== undefined) errors.invalid(`${path}.ip`, ip, special)
-    return
-  }
-  // Two checks of the reference say it, each in its own words.
-  errors.invalid(`${path}.ip`, ip, notAnIp)
-  errors.invalid(`${path}.ip`, ip, 'must be a valid IP address')
+/** The addresses of a subset, ready or not, each with its path. */
+function addressesOf(subset: JsonOf<EndpointSubset>, path: string): readonly (readonly [string, JsonOf<EndpointAddress>])[] {
+  return (['addresses', 'notReadyAddresses'] as const).flatMap((list) => objectsIn(subset, list).map((address, at) => [`${path}.${list}[${at}]`, address] as const))
 }
 
-function validatePort(errors: FieldErrors, port: JsonOf<EndpointPort>, needsName: boolean, path: string): void {
-  const own = stringIn(port, 'name')
-  if (needsName && own === '') errors.required(`${path}.name`)
-  else if (own !== '') errors.each(`${path}.name`, own, dnsLabel(own))
+function validateAddress(errors: FieldErrors, address: JsonOf<EndpointAddress>, path: string): void {
+  validateIp(errors, `${path}.ip`, stringIn(address, 'ip'))
+  checkUnlessEmpty(errors, `${path}.hostname`, stringIn(address, 'hostname'), dnsLabel)
+  checkIfSet(errors, `${path}.nodeName`, address.nodeName, dnsSubdomain)
+  validateReachable(errors, `${path}.ip`, stringIn(address, 'ip'))
+}
+
+function validatePort(errors: FieldErrors, port: JsonOf<EndpointPort>, hasOthers: boolean, path: string): void {
+  validatePortName(errors, `${path}.name`, stringIn(port, 'name'), hasOthers)
   const number = numberIn(port, 'port') ?? 0
   errors.each(`${path}.port`, number, portNumber(number))
   errors.oneOf(`${path}.protocol`, stringIn(port, 'protocol'), protocols)
+  checkIfSet(errors, `${path}.appProtocol`, port.appProtocol, qualifiedName)
 }
 
 function validate(errors: FieldErrors, object: JsonOf<Endpoints>): void {
   for (const [at, subset] of objectsIn(object, 'subsets').entries()) {
     const path = `subsets[${at}]`
-    const ready = objectsIn(subset, 'addresses')
-    const notReady = objectsIn(subset, 'notReadyAddresses')
-    if (ready.length === 0 && notReady.length === 0) errors.required(path, 'must specify `addresses` or `notReadyAddresses`')
-    for (const [index, address] of ready.entries()) validateAddress(errors, address, `${path}.addresses[${index}]`)
-    for (const [index, address] of notReady.entries()) validateAddress(errors, address, `${path}.notReadyAddresses[${index}]`)
+    const addresses = addressesOf(subset, path)
+    if (addresses.length === 0) errors.required(path, 'must specify `addresses` or `notReadyAddresses`')
+    for (const [own, address] of addresses) validateAddress(errors, address, own)
     const ports = objectsIn(subset, 'ports')
     for (const [index, port] of ports.entries()) validatePort(errors, port, ports.length > 1, `${path}.ports[${index}]`)
   }
+}
+
+function warnings(object: JsonOf<Endpoints>): readonly string[] {
+  const addresses = objectsIn(object, 'subsets').flatMap((subset, at) => addressesOf(subset, `subsets[${at}]`))
+  return addresses.flatMap(([path, address]) => ipWarnings(`${path}.ip`, stringIn(address, 'ip')))
 }
 
 function endpointsCell(object: JsonOf<Endpoints>): string {
@@ -55,15 +55,18 @@ function endpointsCell(object: JsonOf<Endpoints>): string {
     if (ports.length === 0) texts.push(...addresses)
     for (const port of ports) texts.push(...addresses.map((ip) => `${ip.includes(':') ? `[${ip}]` : ip}:${numberIn(port, 'port') ?? 0}`))
   }
-  if (texts.length <= shownMost) return orNone(texts.join(','))
-  return `${texts.slice(0, shownMost).join(',')} + ${texts.length - shownMost} more...`
+  return orNone(shortList(texts))
 }
 
-export const endpoints = defineKind({
-  key: '/v1/endpoints',
-  definition: 'io.k8s.api.core.v1.Endpoints',
-  createsOnUpdate: true,
-  defaults: (object) => mapItems(object, 'subsets', (subset) => mapItems(subset, 'ports', (port) => withDefaults(port, { protocol: 'TCP' }))),
-  validate,
-  cells: (object, nowMs) => [name(object), endpointsCell(object), age(object, nowMs)],
-})
+export const endpoints: ResourceDefinition = {
+  ...defineKind({
+    key: '/v1/endpoints',
+    definition: 'io.k8s.api.core.v1.Endpoints',
+    createsOnUpdate: true,
+    defaults: (object) => mapItems(object, 'subsets', (subset) => mapItems(subset, 'ports', (port) => withTexts(port, { protocol: 'TCP' }))),
+    validate,
+    warnings,
+    cells: (object, nowMs) => [name(object), endpointsCell(object), age(object, nowMs)],
+  }),
+  deprecation: 'v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice',
+}

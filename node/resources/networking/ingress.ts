@@ -1,40 +1,37 @@
 // Ingresses: which host names and paths from outside lead to which Services. Defaults, validation and columns only; what
 // answers requests is the proxy of every peer's network. Source: Kubernetes API reference, Ingress v1; messages as recorded.
 import { has, listIn, numberIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
-import type { HTTPIngressPath, Ingress, IngressBackend, IngressServiceBackend } from '../../objects/generated/networking-v1.ts'
+import type { HTTPIngressPath, Ingress, IngressBackend, IngressRule, IngressServiceBackend } from '../../objects/generated/networking-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
-import { dnsSubdomain, portName, portNumber, wildcardSubdomain } from '../../objects/names.ts'
+import { dnsLabel, dnsSubdomain, portName, portNumber, wildcardSubdomain } from '../../objects/names.ts'
 import { timestamp } from '../../base/clock.ts'
 import { metadataOf } from '../../objects/encoding.ts'
 import { laterHostsAnnotation, readLaterHosts } from '../../objects/hosts/ingress-claims.ts'
 import { classAnnotation } from '../../objects/services/ingress-class.ts'
-import { isIp } from '../addresses.ts'
+import { lenientAddress, validateIp } from '../address-checks.ts'
 import { age, name, orNone } from '../cells.ts'
-import { verbatim } from '../field-errors.ts'
+import { checkIfSet, checkUnlessEmpty, checkWord, requireText } from '../field-checks.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
+import type { StrategyContext } from '../types.ts'
+import { balancerAddresses, balancerWarnings, shortList, validateBalancerHostname } from './endpoint-checks.ts'
+import { validateReference } from './ingress-class.ts'
 
 const pathTypes: readonly string[] = ['Exact', 'ImplementationSpecific', 'Prefix']
 const refusedParts: readonly string[] = ['//', '/./', '/../', '%2f', '%2F']
 const refusedEnds: readonly string[] = ['/..', '/.']
-/** Hosts that the table shows before it counts the others. */
-const shownHosts = 3
 
-function validateHost(errors: FieldErrors, field: string, host: string): void {
-  if (host === '') return
-  if (isIp(host)) errors.invalid(field, host, 'must be a DNS name, not an IP address')
-  else errors.each(field, host, host.includes('*') ? wildcardSubdomain(host) : dnsSubdomain(host))
-}
+const hostErrors = (host: string): readonly string[] => (host.includes('*') ? wildcardSubdomain(host) : dnsSubdomain(host))
 
 function validateBackend(errors: FieldErrors, field: string, backend: JsonOf<IngressBackend>): void {
-  const service = objectIn(backend, 'service')
   if (has(backend, 'resource') && has(backend, 'service')) errors.invalid(field, '', 'cannot set both resource and service backends')
-  else if (has(backend, 'service')) validateServiceBackend(errors, field, service)
-  else if (!has(backend, 'resource')) errors.invalid(field, '', 'resource or service backend is required')
+  else if (has(backend, 'service')) validateServiceBackend(errors, field, objectIn(backend, 'service'))
+  else if (has(backend, 'resource')) validateReference(errors, `${field}.resource`, objectIn(backend, 'resource'))
+  else errors.invalid(field, '', 'resource or service backend is required')
 }
 
 function validateServiceBackend(errors: FieldErrors, field: string, service: JsonOf<IngressServiceBackend>): void {
-  if (stringIn(service, 'name') === '') errors.required(`${field}.service.name`)
+  requireText(errors, `${field}.service.name`, stringIn(service, 'name'), dnsLabel)
   const port = stringIn(service, 'port', 'name')
   const number = numberIn(service, 'port', 'number') ?? 0
   if (port !== '' && number !== 0) errors.invalid(field, '', 'cannot set both port name & port number')
@@ -43,40 +40,63 @@ function validateServiceBackend(errors: FieldErrors, field: string, service: Jso
   else errors.required(field, 'port name or number is required')
 }
 
+function pathErrors(text: string, type: string): readonly string[] {
+  const relative = text.startsWith('/') ? [] : ['must be an absolute path']
+  if (type === 'ImplementationSpecific') return text === '' ? [] : relative
+  return [
+    ...relative,
+    ...refusedParts.filter((part) => text.includes(part)).map((part) => `must not contain '${part}'`),
+    ...refusedEnds.filter((end) => text.endsWith(end)).map((end) => `cannot end with '${end}'`),
+  ]
+}
+
 function validatePath(errors: FieldErrors, field: string, path: JsonOf<HTTPIngressPath>): void {
+  if (!has(path, 'pathType')) return errors.required(`${field}.pathType`, 'pathType must be specified')
   const text = stringIn(path, 'path')
   const type = stringIn(path, 'pathType')
-  if (type === '') errors.required(`${field}.pathType`, 'pathType must be specified')
-  else if (!pathTypes.includes(type)) errors.notSupported(`${field}.pathType`, type, pathTypes)
-  else if (type === 'ImplementationSpecific' ? text !== '' && !text.startsWith('/') : !text.startsWith('/')) errors.invalid(`${field}.path`, text, 'must be an absolute path')
-  else if (type !== 'ImplementationSpecific') {
-    for (const part of refusedParts) if (text.includes(part)) errors.invalid(`${field}.path`, text, `must not contain '${part}'`)
-    for (const end of refusedEnds) if (text.endsWith(end)) errors.invalid(`${field}.path`, text, `cannot end with '${end}'`)
-  }
+  checkWord(errors, `${field}.pathType`, type, pathTypes)
+  if (pathTypes.includes(type)) errors.each(`${field}.path`, text, pathErrors(text, type))
   validateBackend(errors, `${field}.backend`, objectIn(path, 'backend'))
 }
 
-function validate(errors: FieldErrors, ingress: JsonOf<Ingress>, old: JsonOf<Ingress> | undefined): void {
+function validateRule(errors: FieldErrors, field: string, rule: JsonOf<IngressRule>): void {
+  const host = stringIn(rule, 'host')
+  if (lenientAddress(host) !== undefined) errors.invalid(`${field}.host`, host, 'must be a DNS name, not an IP address')
+  checkUnlessEmpty(errors, `${field}.host`, host, hostErrors)
+  const paths = objectsIn(rule, 'http', 'paths')
+  if (has(rule, 'http') && paths.length === 0) errors.required(`${field}.http.paths`)
+  for (const [at, path] of paths.entries()) validatePath(errors, `${field}.http.paths[${at}]`, path)
+}
+
+function validateStatus(errors: FieldErrors, ingress: JsonOf<Ingress>): void {
+  for (const [at, entry] of objectsIn(ingress, 'status', 'loadBalancer', 'ingress').entries()) {
+    const path = `status.loadBalancer.ingress[${at}]`
+    if (stringIn(entry, 'ip') !== '') validateIp(errors, `${path}.ip`, stringIn(entry, 'ip'))
+    validateBalancerHostname(errors, `${path}.hostname`, stringIn(entry, 'hostname'))
+  }
+}
+
+function validate(errors: FieldErrors, ingress: JsonOf<Ingress>, old: JsonOf<Ingress> | undefined, { subresource }: StrategyContext): void {
+  if (subresource === 'status') return validateStatus(errors, ingress)
   const spec = objectIn(ingress, 'spec')
   const rules = objectsIn(spec, 'rules')
-  if (rules.length === 0 && !has(spec, 'defaultBackend')) errors.invalid('spec', verbatim('[]networking.IngressRule(nil)'), 'either `defaultBackend` or `rules` must be specified')
-  for (const [at, tls] of objectsIn(spec, 'tls').entries()) {
-    for (const [i, host] of stringsIn(tls, 'hosts').entries()) errors.each(`spec.tls[${at}].hosts[${i}]`, host, host.includes('*') ? wildcardSubdomain(host) : dnsSubdomain(host))
-    const secret = stringIn(tls, 'secretName')
-    if (secret !== '') errors.each(`spec.tls[${at}].secretName`, secret, dnsSubdomain(secret))
-  }
-  for (const [at, rule] of rules.entries()) {
-    validateHost(errors, `spec.rules[${at}].host`, stringIn(rule, 'host'))
-    if (!has(rule, 'http')) continue
-    const paths = objectsIn(rule, 'http', 'paths')
-    if (paths.length === 0) errors.required(`spec.rules[${at}].http.paths`)
-    for (const [i, path] of paths.entries()) validatePath(errors, `spec.rules[${at}].http.paths[${i}]`, path)
-  }
   if (has(spec, 'defaultBackend')) validateBackend(errors, 'spec.defaultBackend', objectIn(spec, 'defaultBackend'))
-  const own = stringIn(spec, 'ingressClassName')
-  if (own !== '') errors.each('spec.ingressClassName', own, dnsSubdomain(own))
-  const annotated = stringIn(objectIn(ingress, 'metadata', 'annotations'), classAnnotation)
-  if (old === undefined && own !== '' && annotated !== '' && own !== annotated) errors.invalid(`annotations.${classAnnotation}`, annotated, 'must match `ingressClassName` when both are specified')
+  else if (rules.length === 0) errors.invalid('spec', null, 'either `defaultBackend` or `rules` must be specified')
+  for (const [at, rule] of rules.entries()) validateRule(errors, `spec.rules[${at}]`, rule)
+  for (const [at, tls] of objectsIn(spec, 'tls').entries()) {
+    for (const [index, host] of stringsIn(tls, 'hosts').entries()) errors.each(`spec.tls[${at}].hosts[${index}]`, host, hostErrors(host))
+    checkUnlessEmpty(errors, `spec.tls[${at}].secretName`, stringIn(tls, 'secretName'), dnsSubdomain)
+  }
+  checkIfSet(errors, 'spec.ingressClassName', spec.ingressClassName, dnsSubdomain)
+  const annotated = objectIn(ingress, 'metadata', 'annotations')[classAnnotation]
+  if (old === undefined && annotated !== undefined && has(spec, 'ingressClassName') && annotated !== spec.ingressClassName) {
+    errors.invalid(`annotations.${classAnnotation}`, annotated, 'must match `ingressClassName` when both are specified')
+  }
+}
+
+function warnings(ingress: JsonOf<Ingress>, old: JsonOf<Ingress> | undefined): readonly string[] {
+  const isAnnotated = has(ingress, 'metadata', 'annotations', classAnnotation) && !has(ingress, 'spec', 'ingressClassName')
+  return old === undefined && isAnnotated ? [`annotation "${classAnnotation}" is deprecated, please use 'spec.ingressClassName' instead`] : []
 }
 
 const hostsOf = (ingress: JsonOf<Ingress>): ReadonlySet<string> => new Set(objectsIn(ingress, 'spec', 'rules').map((rule) => stringIn(rule, 'host').toLowerCase()).filter((host) => host !== ''))
@@ -100,8 +120,7 @@ function withLaterHosts(ingress: JsonOf<Ingress>, old: JsonOf<Ingress> | undefin
 
 function hostsCell(ingress: JsonOf<Ingress>): string {
   const hosts = objectsIn(ingress, 'spec', 'rules').map((rule) => stringIn(rule, 'host')).filter((host) => host !== '')
-  if (hosts.length === 0) return '*'
-  return hosts.length <= shownHosts ? hosts.join(',') : `${hosts.slice(0, shownHosts).join(',')} + ${hosts.length - shownHosts} more...`
+  return hosts.length === 0 ? '*' : shortList(hosts)
 }
 
 export const ingresses = defineKind({
@@ -111,9 +130,11 @@ export const ingresses = defineKind({
   hasGeneration: true,
   prepare: (ingress, old, { nowMs }) => withLaterHosts(ingress, old, nowMs),
   validate,
+  warnings,
+  statusWarnings: balancerWarnings,
   cells: (ingress, nowMs) => [
     name(ingress), orNone(stringIn(ingress, 'spec', 'ingressClassName') || stringIn(objectIn(ingress, 'metadata', 'annotations'), classAnnotation)), hostsCell(ingress),
-    objectsIn(ingress, 'status', 'loadBalancer', 'ingress').map((entry) => stringIn(entry, 'ip') || stringIn(entry, 'hostname')).join(','),
+    balancerAddresses(ingress).join(','),
     listIn(ingress, 'spec', 'tls').length > 0 ? '80, 443' : '80', age(ingress, nowMs),
   ],
 })

@@ -2,12 +2,13 @@
 // Source: Kubernetes concepts, Limit Ranges; API reference, LimitRange v1. Admission applies them.
 import { mapField, mapItems, objectIn, objectsIn, stringIn, withFields } from '../../objects/access.ts'
 import { qualifiedName } from '../../objects/names.ts'
-import { compareQuantities, quantity } from '../../objects/quantity.ts'
+import { compareQuantities, quantity, quantityMillis } from '../../objects/quantity.ts'
 import { name } from '../cells.ts'
-import { goQuantity, verbatim } from '../field-errors.ts'
+import { repetitions } from '../field-checks.ts'
 import { createdAt, defineKind } from '../kind.ts'
+import { canOvercommit, containerResourceErrors, resourceNameErrors } from '../resource-names.ts'
 import type { FieldErrors } from '../field-errors.ts'
-import type { LimitRangeItem } from '../../objects/generated/core-v1.ts'
+import type { LimitRange, LimitRangeItem } from '../../objects/generated/core-v1.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 
@@ -50,19 +51,58 @@ function validateType(errors: FieldErrors, type: string, path: string): void {
   if (wrong.length === 0 && !type.includes('/') && !types.includes(type)) errors.invalid(path, type, 'must be a standard limit type or fully qualified')
 }
 
-function validateItem(errors: FieldErrors, item: JsonOf<LimitRangeItem>, type: string, path: string): void {
-  if (type === 'Pod') for (const field of ['default', 'defaultRequest'] as const) if (Object.keys(objectIn(item, field)).length > 0) errors.forbidden(`${path}.${field}`, "may not be specified when `type` is 'Pod'")
-  if (type === 'PersistentVolumeClaim' && stringIn(item, 'min', 'storage') === '' && stringIn(item, 'max', 'storage') === '') errors.required(`${path}.limits`, 'either minimum or maximum storage value is required, but neither was provided')
-  for (const { low, high, field, shown, words } of rising) {
-    for (const resource of Object.keys(objectIn(item, low))) {
-      const [least, most] = [stringIn(item, low, resource), stringIn(item, high, resource)]
-      if (most === '' || compareQuantities(quantity(least), quantity(most)) <= 0) continue
-      errors.invalid(`${path}.${field}[${resource}]`, verbatim(goQuantity(stringIn(item, shown, resource))), `${words[0]} value ${least} is greater than ${words[1]} value ${most}`)
+/** Checks the names under each bound, and answers them all. */
+function validateNames(errors: FieldErrors, item: JsonOf<LimitRangeItem>, path: string): ReadonlySet<string> {
+  const type = stringIn(item, 'type')
+  const rule = type === 'Pod' || type === 'Container' ? containerResourceErrors : resourceNameErrors
+  const all = new Set<string>()
+  for (const field of ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const) {
+    const resources = Object.keys(objectIn(item, field))
+    if (type === 'Pod' && field.startsWith('default')) {
+      if (resources.length > 0) errors.forbidden(`${path}.${field}`, "may not be specified when `type` is 'Pod'")
+      continue
+    }
+    for (const resource of resources) {
+      errors.each(`${path}.${field}[${resource}]`, resource, rule(resource))
+      all.add(resource)
     }
   }
-  for (const [resource, value] of Object.entries(objectIn(item, 'maxLimitRequestRatio'))) {
-    const ratio = String(value)
-    if (compareQuantities(quantity(ratio), quantity('1')) < 0) errors.invalid(`${path}.maxLimitRequestRatio[${resource}]`, verbatim(goQuantity(ratio)), `ratio ${ratio} is less than 1`)
+  return all
+}
+
+const isAbove = (one: string, other: string): boolean => one !== '' && other !== '' && compareQuantities(quantity(one), quantity(other)) > 0
+
+function validateRatio(errors: FieldErrors, path: string, ratio: string, least: string, most: string): void {
+  if (isAbove('1', ratio)) errors.invalid(path, ratio, `ratio ${ratio} is less than 1`)
+  if (ratio === '' || least === '' || most === '') return
+  const widest = quantityMillis(quantity(most)) / quantityMillis(quantity(least))
+  if (quantityMillis(quantity(ratio)) / 1000 > widest) errors.invalid(path, ratio, `ratio ${ratio} is greater than max/min = ${widest.toFixed(6)}`)
+}
+
+function validateBounds(errors: FieldErrors, item: JsonOf<LimitRangeItem>, resource: string, path: string): void {
+  const amount = (bound: Bound): string => (item.type === 'Pod' && bound.startsWith('default') ? '' : stringIn(item, bound, resource))
+  for (const { low, high, field, shown, words } of rising) {
+    if (!isAbove(amount(low), amount(high))) continue
+    errors.invalid(`${path}.${field}[${resource}]`, amount(shown), `${words[0]} value ${amount(low)} is greater than ${words[1]} value ${amount(high)}`)
+  }
+  validateRatio(errors, `${path}.maxLimitRequestRatio[${resource}]`, stringIn(item, 'maxLimitRequestRatio', resource), amount('min'), amount('max'))
+  const [limit, request] = [amount('default'), amount('defaultRequest')]
+  if (!canOvercommit(resource) && (isAbove(limit, request) || isAbove(request, limit))) {
+    errors.invalid(`${path}.defaultRequest[${resource}]`, request, `default value ${limit} must equal to defaultRequest value ${request} in ${resource}`)
+  }
+}
+
+function validate(errors: FieldErrors, range: JsonOf<LimitRange>): void {
+  const isRepeated = repetitions()
+  for (const [at, item] of objectsIn(range, 'spec', 'limits').entries()) {
+    const path = `spec.limits[${at}]`
+    const type = stringIn(item, 'type')
+    validateType(errors, type, `${path}.type`)
+    if (isRepeated(type)) errors.duplicate(`${path}.type`, type)
+    const resources = validateNames(errors, item, path)
+    const isUnbounded = stringIn(item, 'min', 'storage') === '' && stringIn(item, 'max', 'storage') === ''
+    if (type === 'PersistentVolumeClaim' && isUnbounded) errors.required(`${path}.limits`, 'either minimum or maximum storage value is required, but neither was provided')
+    for (const resource of resources) validateBounds(errors, item, resource, path)
   }
 }
 
@@ -71,15 +111,6 @@ export const limitRanges = defineKind({
   definition: 'io.k8s.api.core.v1.LimitRange',
   createsOnUpdate: true,
   defaults: (object) => mapField(object, 'spec', (spec) => mapItems(spec, 'limits', itemDefaults)),
-  validate: (errors, object) => {
-    const seen = new Set<string>()
-    for (const [at, item] of objectsIn(object, 'spec', 'limits').entries()) {
-      const type = stringIn(item, 'type')
-      validateType(errors, type, `spec.limits[${at}].type`)
-      if (seen.has(type)) errors.duplicate(`spec.limits[${at}].type`, type)
-      seen.add(type)
-      validateItem(errors, item, type, `spec.limits[${at}]`)
-    }
-  },
+  validate,
   cells: (object): readonly Json[] => [name(object), createdAt(object) ?? null],
 })

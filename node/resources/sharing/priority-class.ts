@@ -7,24 +7,32 @@ import type { PriorityClass } from '../../objects/generated/scheduling-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 
 const userMost = 1_000_000_000
-const systemPriorities: { readonly [name: string]: number } = { 'system-cluster-critical': 2_000_000_000, 'system-node-critical': 2_000_001_000 }
+const systemPriorities = new Map([['system-cluster-critical', 2_000_000_000], ['system-node-critical', 2_000_001_000]])
 const policies: readonly string[] = ['PreemptLowerPriority', 'Never']
 
-function validate(errors: FieldErrors, object: JsonOf<PriorityClass>, old: JsonOf<PriorityClass> | undefined): void {
+/** Why a class with a name of the system's is not one of those. */
+function systemFault(object: JsonOf<PriorityClass>): string | undefined {
   const own = name(object)
-  const value = numberIn(object, 'value') ?? 0
-  if (own.startsWith('system-')) {
-    if (systemPriorities[own] !== value) {
-      errors.forbidden('metadata.name', `priority class names with 'system-' prefix are reserved for system use only. error: ${own} is not a known system priority class`)
-    }
-  } else if (value > userMost) {
+  const fixed = systemPriorities.get(own)
+  if (fixed === undefined) return `${own} is not a known system priority class`
+  if (numberIn(object, 'value') !== fixed) return `value of ${own} PriorityClass must be ${fixed}`
+  return isTrue(object, 'globalDefault') ? `globalDefault of ${own} PriorityClass must be false` : undefined
+}
+
+function validateNew(errors: FieldErrors, object: JsonOf<PriorityClass>): void {
+  if (name(object).startsWith('system-')) {
+    const fault = systemFault(object)
+    if (fault !== undefined) errors.forbidden('metadata.name', `priority class names with 'system-' prefix are reserved for system use only. error: ${fault}`)
+  } else if ((numberIn(object, 'value') ?? 0) > userMost) {
     errors.forbidden('value', `maximum allowed value of a user defined priority is ${userMost}`)
   }
-  const policy = stringIn(object, 'preemptionPolicy')
-  if (policy !== '' && !policies.includes(policy)) errors.notSupported('preemptionPolicy', policy, policies)
-  if (old === undefined) return
-  if (value !== numberIn(old, 'value')) errors.forbidden('value', 'may not be changed in an update.')
-  if (policy !== stringIn(old, 'preemptionPolicy')) errors.invalid('preemptionPolicy', policy, 'field is immutable')
+  errors.oneOf('preemptionPolicy', stringIn(object, 'preemptionPolicy'), policies)
+}
+
+function validate(errors: FieldErrors, object: JsonOf<PriorityClass>, old: JsonOf<PriorityClass> | undefined): void {
+  if (old === undefined) return validateNew(errors, object)
+  if (object.value !== old.value) errors.forbidden('value', 'may not be changed in an update.')
+  errors.immutable('preemptionPolicy', object.preemptionPolicy, old.preemptionPolicy)
 }
 
 export const priorityClasses = defineKind({

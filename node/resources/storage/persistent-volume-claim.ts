@@ -1,7 +1,7 @@
 // Claims: wishes for storage, and the volume that fulfils each. A finalizer keeps a claim while Pods use it.
 // Source: Kubernetes concepts, Persistent Volumes; API reference, PersistentVolumeClaim v1; messages are the reference's.
 import { has, isEqual, mapField, objectIn, stringIn, stringsIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
-import { dnsSubdomain, dotlessLabel, qualifiedName } from '../../objects/names.ts'
+import { dnsLabel, dnsSubdomain, qualifiedName } from '../../objects/names.ts'
 import { compareQuantities, quantity } from '../../objects/quantity.ts'
 import { claimProtection } from '../../objects/volumes/annotations.ts'
 import { age, name } from '../cells.ts'
@@ -62,7 +62,7 @@ function validateSources(errors: FieldErrors, spec: Spec, path: string): void {
     checkUnlessEmpty(errors, `${path}.${field}.apiGroup`, group, dnsSubdomain)
   }
   const namespace = stringIn(spec, 'dataSourceRef', 'namespace')
-  checkUnlessEmpty(errors, `${path}.dataSourceRef.namespace`, namespace, dotlessLabel)
+  checkUnlessEmpty(errors, `${path}.dataSourceRef.namespace`, namespace, dnsLabel)
   if (!sourceFields.every((field) => has(spec, field))) return
   const isSame = (['apiGroup', 'kind', 'name'] as const).every((part) => stringIn(spec, 'dataSource', part) === stringIn(spec, 'dataSourceRef', part))
   // The reference means to show the field's path, and shows an empty object.

@@ -3,7 +3,7 @@
 import { has, isTrue, listIn, mapField, numberIn, objectIn, stringIn, stringsIn, withDefaults, withTexts } from '../../objects/access.ts'
 import type { PersistentVolumeSpec } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
-import { between, dnsLabel, dnsSubdomain, dotlessLabel } from '../../objects/names.ts'
+import { between, dnsLabel, dnsSubdomain } from '../../objects/names.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import { checkUnlessEmpty, checkWord, requireFields, requireText } from '../field-checks.ts'
 import type { FieldErrors } from '../field-errors.ts'
@@ -39,8 +39,9 @@ export const backstepErrors = (path: string): readonly string[] => (path.split('
 
 /** Checks the name of a CSI driver, in which case does not matter. */
 export function validateDriverName(errors: FieldErrors, path: string, name: string): void {
+  if (name === '') errors.required(path)
   if (name.length > driverNameMost) errors.tooManyBytes(path, driverNameMost)
-  requireText(errors, path, name, (text) => dnsSubdomain(text.toLowerCase()))
+  errors.each(path, name, dnsSubdomain(name.toLowerCase()))
 }
 
 function validateUnit(errors: FieldErrors, path: string, number: number | undefined, least: number): void {
@@ -111,7 +112,7 @@ const glusterfs: Check<'glusterfs'> = (errors, source, path) => {
   requireFields(errors, path, source, 'endpoints', 'path')
   const namespace = stringIn(source, 'endpointsNamespace')
   if (!has(source, 'endpointsNamespace')) return
-  const wrong = namespace === '' ? ['if the endpointnamespace is set, it must be a valid namespace name'] : dotlessLabel(namespace)
+  const wrong = namespace === '' ? ['if the endpointnamespace is set, it must be a valid namespace name'] : dnsLabel(namespace)
   errors.each(`${path}.endpointsNamespace`, namespace, wrong)
 }
 
@@ -144,7 +145,7 @@ const flexVolume: Check<'flexVolume'> = (errors, source, path) => {
 
 const azureAddresses = {
   managed: { begin: '/subscriptions/', form: '/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}' },
-  blob: { begin: 'https://', form: 'https://{account-name}.blob.windows.net/{container-name}/{disk-name}.vhd' },
+  blob: { begin: 'https://', form: 'https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd' },
 }
 
 const azureDisk: Check<'azureDisk'> = (errors, source, path) => {

@@ -56,3 +56,8 @@ spec: {user: nobody, resourceAttributes: {namespace: compare-localsubjectaccessr
 apiVersion: authentication.k8s.io/v1
 kind: TokenReview
 spec: {token: wrong}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: compare-aggregated}
+aggregationRule: {clusterRoleSelectors: [{matchLabels: {compare: nothing}}]}

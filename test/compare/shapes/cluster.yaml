@@ -97,3 +97,37 @@ apiVersion: apiregistration.k8s.io/v1
 kind: APIService
 metadata: {name: v1.local.example.com}
 spec: {group: local.example.com, version: v1, groupPriorityMinimum: 100, versionPriority: 10}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: docker}
+type: kubernetes.io/dockerconfigjson
+stringData: {.dockerconfigjson: '{}'}
+---
+apiVersion: v1
+kind: LimitRange
+metadata: {name: ratios}
+spec: {limits: [{type: Pod, min: {cpu: '1'}, max: {cpu: '4'}, maxLimitRequestRatio: {cpu: '2'}}, {type: PersistentVolumeClaim, max: {storage: 1Gi}}]}
+---
+apiVersion: v1
+kind: ResourceQuota
+metadata: {name: selected}
+spec:
+  hard: {requests.storage: 5Gi}
+  scopeSelector: {matchExpressions: [{scopeName: VolumeAttributesClass, operator: In, values: [a]}]}
+---
+apiVersion: node.k8s.io/v1
+kind: RuntimeClass
+metadata: {name: compare-placed}
+handler: a
+overhead: {podFixed: {cpu: 100m}}
+scheduling: {nodeSelector: {a: b}, tolerations: [{key: a, operator: Exists}]}
+---
+apiVersion: flowcontrol.apiserver.k8s.io/v1
+kind: FlowSchema
+metadata: {name: compare-accounts}
+spec:
+  priorityLevelConfiguration: {name: compare}
+  rules:
+  - subjects: [{kind: ServiceAccount, serviceAccount: {name: nobody, namespace: a}}, {kind: Group, group: {name: nobody}}]
+    resourceRules: [{verbs: ['*'], apiGroups: ['*'], resources: ['*'], clusterScope: true}]

@@ -61,3 +61,36 @@ apiVersion: networking.k8s.io/v1
 kind: IPAddress
 metadata: {name: 198.51.100.7}
 spec: {parentRef: {group: example.com, resource: samples, name: a}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: node-port}
+spec: {type: NodePort, sessionAffinity: ClientIP, trafficDistribution: PreferSameNode, ports: [{name: a, port: 53}, {name: b, port: 53, protocol: UDP}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: dual}
+spec: {ipFamilyPolicy: RequireDualStack, clusterIP: 10.96.0.77, clusterIPs: [10.96.0.77, 'fd00:10:96::77'], ports: [{port: 80}]}
+---
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata: {name: hinted}
+addressType: IPv6
+endpoints: [{addresses: ['2001:db8::7'], hints: {forZones: [{name: a}], forNodes: [{name: a}]}}]
+---
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata: {name: named}
+addressType: FQDN
+endpoints: [{addresses: [a.example.com]}]
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: default}
+spec: {ingressClassName: a, defaultBackend: {resource: {apiGroup: example.com, kind: Bucket, name: a}}}
+status: {loadBalancer: {ingress: [{hostname: a.example.com}]}}
+---
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: {name: compare-namespaced}
+spec: {controller: example.com/a, parameters: {kind: ConfigMap, name: a, scope: Namespace, namespace: a}}

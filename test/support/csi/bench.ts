@@ -29,6 +29,8 @@ export class CsiBench {
   readonly events: string[] = []
   /** Uids of Pods whose volumes are ready, or failed, after nobody waited any more. */
   readonly woken: string[] = []
+  /** Pods that can never start here, each with the reason. */
+  readonly refused: string[] = []
   driver!: CsiDriver
   storage!: CsiStorage
   volumes!: Volumes
@@ -65,7 +67,8 @@ export class CsiBench {
     const deps = { clock, logger: silentLogger, client: createClient(this.api), node: () => this.node, transport: this.api, tokens: new TokenKeeper({ transport: this.api, clock }) }
     const dataDirectory = join(this.folder, 'kubelet')
     this.storage = new CsiStorage({
-      ...deps, wake: (uid) => this.woken.push(uid), recorder: { event: (_object, type, reason, message) => this.events.push(`${type} ${reason} ${message}`) },
+      ...deps, wake: (uid) => this.woken.push(uid), refuse: (uid, { reason }) => this.refused.push(`${uid} ${reason}`),
+      recorder: { event: (_object, type, reason, message) => this.events.push(`${type} ${reason} ${message}`) },
     }, { nodeName: 'n1', dataDirectory, knownDirectory: join(this.folder, 'known') })
     this.volumes = new Volumes({ ...deps, metrics: noMetrics, csi: this.storage }, { podsDirectory: join(dataDirectory, 'pods'), volumesDirectory: join(this.folder, 'claimed'), volatileDirectory: join(this.folder, 'volatile') })
     this.#watcher = new PluginWatcher({ ...deps, handlers: { CSIPlugin: this.storage.drivers } }, join(dataDirectory, 'plugins_registry'))

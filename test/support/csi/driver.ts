@@ -53,6 +53,8 @@ const capabilities = (numbers: readonly number[]): object => ({ capabilities: nu
 const isBlock = ({ volumeCapability }: Wanted): boolean => volumeCapability.block !== undefined
 
 export class CsiDriver {
+  /** Takes the place of the option while the driver runs. */
+  volumesMost: number | undefined
   readonly store: CsiStore
   readonly #options: CsiDriverOptions
   #server: Server | undefined
@@ -174,10 +176,10 @@ export class CsiDriver {
 
   #node(): { readonly [method: string]: Handler } {
     const { store } = this
-    const { nodeId, isStaging = true, nodeCapabilities = [], volumesMost = 0, topology } = this.#options
+    const { nodeId, isStaging = true, nodeCapabilities = [], topology } = this.#options
     const place = async (wanted: Wanted): Promise<string> => (isBlock(wanted) ? loopDevice(store.image(wanted.volumeId)) : store.content(wanted.volumeId))
     return {
-      NodeGetInfo: () => ({ nodeId, maxVolumesPerNode: volumesMost, ...(topology === undefined ? {} : { accessibleTopology: { segments: topology } }) }),
+      NodeGetInfo: () => ({ nodeId, maxVolumesPerNode: this.volumesMost ?? this.#options.volumesMost ?? 0, ...(topology === undefined ? {} : { accessibleTopology: { segments: topology } }) }),
       NodeGetCapabilities: () => capabilities([...(isStaging ? [1] : []), 2, 3, ...nodeCapabilities]),
       NodeStageVolume: async (wanted: Wanted) => {
         this.#check(wanted)

@@ -66,7 +66,11 @@ export interface VolumeUsage {
 
 export type Ability = 'STAGE_UNSTAGE_VOLUME' | 'GET_VOLUME_STATS' | 'EXPAND_VOLUME' | 'SINGLE_NODE_MULTI_WRITER' | 'VOLUME_MOUNT_GROUP'
 
+const invalidArgument: status.INVALID_ARGUMENT = 3
 const notFound: status.NOT_FOUND = 5
+const outOfRange: status.OUT_OF_RANGE = 11
+/** In an attachment's error: the machine has no room for another volume. */
+export const resourceExhausted: number = 8 satisfies status.RESOURCE_EXHAUSTED
 
 export class CsiDriver {
   readonly name: string
@@ -126,6 +130,9 @@ export class CsiDriver {
 
 /** Whether a driver says that the volume itself does not exist. */
 export const isVolumeMissing = (error: unknown): boolean => pluginCallFailed.is(error) && error.details.code === notFound
+
+/** Whether a driver says that to ask again is of no use. */
+export const isInfeasible = (error: unknown): boolean => pluginCallFailed.is(error) && [invalidArgument, notFound, outOfRange].some((code) => code === error.details.code)
 
 let read: ReturnType<typeof readDefinitions> | undefined
 function definitions(): ReturnType<typeof readDefinitions> {

@@ -1,19 +1,21 @@
 // The storage drivers that serve on this machine. They come and go by the plugin watcher; the API is told of them in the Node and its
 // CSINode, in the background: a driver serves this machine's Pods also while nothing can be written.
-import type { Clock } from '../../../base/clock.ts'
+import type { Clock, Timer } from '../../../base/clock.ts'
 import { CoalescedRun } from '../../../base/coalesced-run.ts'
 import type { Logger } from '../../../base/logger.ts'
 import type { Client } from '../../../client/client.ts'
 import { ifNotFound } from '../../../client/errors.ts'
 import { csiNodes, nodes } from '../../../client/resource-types.ts'
+import type { Transport } from '../../../client/types.ts'
 import type { Node } from '../../../objects/generated/core-v1.ts'
-import type { CSINode } from '../../../objects/generated/storage-v1.ts'
+import type { CSIDriver, CSINode } from '../../../objects/generated/storage-v1.ts'
 import { pluginRefused } from '../../errors.ts'
 import { csiNodeRetryMs, csiNodeWaitMs } from '../../limits.ts'
+import { readObject } from '../../objects-reader.ts'
 import type { Plugin, PluginHandler } from '../../plugins/types.ts'
 import { CsiDriver } from './driver.ts'
 import type { NodeInfo } from './driver.ts'
-import { driverEntries, nodeEntries, topologyConflict } from './node-entries.ts'
+import { driverEntries, nodeEntries, topologyConflict, withoutReplaced } from './node-entries.ts'
 
 export interface CsiDriversDeps {
   readonly client: Client
@@ -23,6 +25,16 @@ export interface CsiDriversDeps {
   readonly node: () => Node | undefined
   /** The Pod need not wait out its back-off. */
   readonly wake: (podUid: string) => void
+}
+
+/** So often it is looked whether a driver has begun to ask for its limit of volumes to be kept up to date. */
+const declarationLookMs = 60_000
+/** Timers cannot wait for as long as the API allows. */
+const periodMostMs = 86_400_000
+
+/** How the driver wants to be treated, as far as anybody has said so. */
+export function readDeclaration(transport: Transport, driver: string): Promise<CSIDriver | undefined> {
+  return readObject<CSIDriver>(transport, `/apis/storage.k8s.io/v1/csidrivers/${encodeURIComponent(driver)}`)
 }
 
 interface Serving {
@@ -42,6 +54,8 @@ export class CsiDrivers implements PluginHandler {
   /** Pods that have asked in vain, by driver. */
   readonly #missed = new Map<string, Set<string>>()
   readonly #entries: CoalescedRun
+  /** By driver: when it is next asked how many volumes fit. */
+  readonly #recounts = new Map<string, Timer>()
   /** The Node whose CSINode is right. */
   #writtenFor: string | undefined
 
@@ -53,6 +67,8 @@ export class CsiDrivers implements PluginHandler {
 
   /** What they do is left to the next daemon, which asks them again. */
   async stop(): Promise<void> {
+    for (const timer of this.#recounts.values()) timer.cancel()
+    this.#recounts.clear()
     await this.#entries.stop()
     for (const { driver } of this.#serving.values()) driver.close()
   }
@@ -89,6 +105,7 @@ export class CsiDrivers implements PluginHandler {
     this.#missed.delete(name)
     if (before !== undefined && before.driver !== driver) before.driver.retire()
     this.#gone.delete(name)
+    this.#recountAfter(name, 0)
     this.#entries.changed()
     // Its own parts look for it there at once; without a majority it serves all the same.
     await Promise.race([this.#entries.whenDone().catch(() => undefined), new Promise<void>((resolve) => this.#deps.clock.after(csiNodeWaitMs, resolve))])
@@ -100,10 +117,42 @@ export class CsiDrivers implements PluginHandler {
     if (serving?.plugin.socket !== socket) return Promise.resolve()
     this.#serving.delete(name)
     this.#present.delete(name)
+    this.#recounts.get(name)?.cancel()
+    this.#recounts.delete(name)
     serving.driver.retire()
     this.#gone.add(name)
     this.#entries.changed()
     return Promise.resolve()
+  }
+
+  /** Asks the driver anew how many volumes fit on this machine, and tells the API if that has changed. Rejects with pluginCallFailed. */
+  async recount(name: string): Promise<void> {
+    const info = await this.get(name)?.learn()
+    const known = this.#present.get(name)
+    if (info === undefined || known === undefined || known.maxVolumesPerNode === info.maxVolumesPerNode) return
+    this.#present.set(name, { ...known, maxVolumesPerNode: info.maxVolumesPerNode })
+    this.#entries.changed()
+  }
+
+  #recountAfter(name: string, delayMs: number): void {
+    const timer: Timer = this.#deps.clock.after(delayMs, () => void this.#recountIfWanted(name).then((nextMs) => {
+      if (this.#recounts.get(name) === timer) this.#recountAfter(name, nextMs)
+    }))
+    this.#recounts.get(name)?.cancel()
+    this.#recounts.set(name, timer)
+  }
+
+  /** Answers when to do it again. */
+  async #recountIfWanted(name: string): Promise<number> {
+    try {
+      const seconds = (await readDeclaration(this.#deps.client.transport, name))?.spec.nodeAllocatableUpdatePeriodSeconds
+      if (seconds === undefined) return declarationLookMs
+      await this.recount(name)
+      return Math.min(seconds * 1000, periodMostMs)
+    } catch (error) {
+      this.#deps.logger.warn('a storage driver could not be asked how many volumes fit', { driver: name, error })
+      return declarationLookMs
+    }
   }
 
   /** The Node has changed: others may have written there, or made it anew. */
@@ -134,7 +183,9 @@ export class CsiDrivers implements PluginHandler {
     const entries = driverEntries(isOurs ? found?.spec.drivers ?? [] : [], drivers)
     if (entries === undefined) return
     if (isOurs) {
-      await client.patch(name, undefined, { metadata: { resourceVersion: found?.metadata.resourceVersion }, spec: { drivers: entries } })
+      const possible = withoutReplaced(entries, found?.spec.drivers ?? [])
+      await client.patch(name, undefined, { metadata: { resourceVersion: found?.metadata.resourceVersion }, spec: { drivers: possible } })
+      if (possible.length < entries.length) await this.#writeCsiNode(node, drivers)
       return
     }
     const ownerReferences = [{ apiVersion: 'v1', kind: 'Node', name, uid: node.metadata.uid ?? '' }]

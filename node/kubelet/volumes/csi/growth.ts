@@ -4,6 +4,7 @@ import type { PersistentVolume, PersistentVolumeClaim, PersistentVolumeClaimStat
 import { quantity, quantityUnits } from '../../../objects/quantity.ts'
 
 const pending = 'FileSystemResizePending'
+const failed = 'NodeResizeError'
 const waitsForNode: ReadonlySet<string | undefined> = new Set(['NodeResizePending', 'NodeResizeInProgress'])
 
 const bytesOf = (amounts: { readonly [name: string]: string } | undefined): number => Number(quantityUnits(quantity(amounts?.['storage'] ?? '0')))
@@ -11,6 +12,8 @@ const bytesOf = (amounts: { readonly [name: string]: string } | undefined): numb
 /** The size to which the file system has to grow on the Node that uses it; undefined if it has not. */
 export function sizeToGrowTo(claim: PersistentVolumeClaim | undefined, volume: PersistentVolume | undefined): number | undefined {
   const { conditions = [], allocatedResourceStatuses, capacity } = claim?.status ?? {}
+  // The resizer begins anew when the claim asks for another size.
+  if (allocatedResourceStatuses?.['storage'] === 'NodeResizeInfeasible') return undefined
   const isWanted = conditions.some(({ type, status }) => type === pending && status === 'True') || waitsForNode.has(allocatedResourceStatuses?.['storage'])
   const bytes = bytesOf(volume?.spec?.capacity)
   return isWanted && bytes > bytesOf(capacity) ? bytes : undefined
@@ -21,7 +24,14 @@ export function grownStatus(claim: PersistentVolumeClaim, volume: PersistentVolu
   const { conditions = [], allocatedResourceStatuses }: PersistentVolumeClaimStatus = claim.status ?? {}
   return {
     capacity: { storage: volume.spec?.capacity?.['storage'] },
-    conditions: conditions.filter(({ type }) => type !== pending && type !== 'Resizing'),
+    conditions: conditions.filter(({ type }) => ![pending, 'Resizing', failed].includes(type)),
     ...(allocatedResourceStatuses?.['storage'] === undefined ? {} : { allocatedResourceStatuses: { storage: null } }),
   }
+}
+
+/** What is new in the claim's status once the driver has said that the file system can never have that size. */
+export function infeasibleStatus(claim: PersistentVolumeClaim, why: string, now: string): object {
+  const others = (claim.status?.conditions ?? []).filter(({ type }) => type !== failed)
+  const condition = { type: failed, status: 'True', lastTransitionTime: now, message: `failed to expand pvc with ${why}` }
+  return { conditions: [...others, condition], allocatedResourceStatuses: { storage: 'NodeResizeInfeasible' } }
 }

@@ -1,17 +1,19 @@
 // Volumes of storage drivers (CSI) as the Pod worker knows volumes. A driver may take minutes, or hang: so the work goes on by itself, and the
 // Pod's worker, which has to look after containers as well, only asks how far it is. Volumes of a running Pod are looked after in the same way.
-import { delay } from '../../../base/clock.ts'
+import { delay, timestamp } from '../../../base/clock.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { isConflict } from '../../../client/errors.ts'
 import { referenceTo } from '../../../client/event-recorder.ts'
 import { persistentVolumeClaims, pods } from '../../../client/resource-types.ts'
+import type { PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
 import { claimOf } from '../../../objects/volumes/claims.ts'
 import { volumeFailed } from '../../errors.ts'
 import { csiPatienceMs } from '../../limits.ts'
 import { identityOf } from '../../view.ts'
 import type { Room } from '../guarded-paths.ts'
 import type { PodVolume, VolumeContext, VolumeKind } from '../types.ts'
-import { grownStatus, sizeToGrowTo } from './growth.ts'
+import { isInfeasible } from './driver.ts'
+import { grownStatus, infeasibleStatus, sizeToGrowTo } from './growth.ts'
 import { sourceOf } from './requests.ts'
 import type { CsiSource } from './requests.ts'
 import type { CsiStorage } from './storage.ts'
@@ -139,17 +141,25 @@ class CsiPodVolumes {
       await volumes.grow(wanted, source, bytes, signal)
     } catch (error) {
       if (!signal.aborted) this.#tell(wanted, 'Warning', 'VolumeResizeFailed', `NodeExpandVolume failed for volume "${source.name}" : ${messageOf(error)}`)
+      // Only a resizer that keeps these states can take a claim out of one.
+      const isFinal = isInfeasible(error) && claim.status?.allocatedResourceStatuses !== undefined
+      if (isFinal) await this.#writeStatus(claim, infeasibleStatus(claim, messageOf(error), timestamp(this.#csi.deps.clock.wallMs())))
       return
     }
+    const isWritten = await this.#writeStatus(claim, grownStatus(claim, persistent))
+    if (isWritten) this.#tell(wanted, 'Normal', 'FileSystemResizeSuccessful', `NodeExpandVolume succeeded for volume "${source.name}"`)
+  }
+
+  /** Answers false if the claim has changed meanwhile: then it is done with the next look. */
+  async #writeStatus(claim: PersistentVolumeClaim, status: object): Promise<boolean> {
     const { name = '', namespace, resourceVersion } = claim.metadata
     try {
-      await this.#csi.deps.client.resource(persistentVolumeClaims).patch(name, namespace, { metadata: { resourceVersion }, status: grownStatus(claim, persistent) }, { subresource: 'status' })
+      await this.#csi.deps.client.resource(persistentVolumeClaims).patch(name, namespace, { metadata: { resourceVersion }, status }, { subresource: 'status' })
+      return true
     } catch (error) {
-      // With the next look.
-      if (isConflict(error)) return
+      if (isConflict(error)) return false
       throw error
     }
-    this.#tell(wanted, 'Normal', 'FileSystemResizeSuccessful', `NodeExpandVolume succeeded for volume "${source.name}"`)
   }
 
   #tell({ pod }: PodVolume, type: 'Normal' | 'Warning', reason: string, message: string): void {

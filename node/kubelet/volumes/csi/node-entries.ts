@@ -35,6 +35,12 @@ export function driverEntries(old: readonly CSINodeDriver[], { present, gone }: 
   return text(entries) === text([...old].sort((a, b) => (a.name < b.name ? -1 : 1))) ? undefined : entries
 }
 
+/** The entries that may take the place of the old ones at once: one whose machine or topology is another has to be removed first. */
+export function withoutReplaced(entries: readonly CSINodeDriver[], old: readonly CSINodeDriver[]): readonly CSINodeDriver[] {
+  const identityOf = ({ nodeID, topologyKeys }: CSINodeDriver): string => JSON.stringify([nodeID, topologyKeys ?? []])
+  return entries.filter((entry) => old.every((before) => before.name !== entry.name || identityOf(before) === identityOf(entry)))
+}
+
 /** Labels and annotation of the Node that are to be written; undefined if they are right. */
 export function nodeEntries(node: Node, { present, gone }: Drivers): { readonly labels: Texts; readonly annotations: { readonly [name: string]: string | null } } | undefined {
   const { labels = {}, annotations = {} } = node.metadata

@@ -11,7 +11,7 @@ import type { TokenKeeper } from '../tokens.ts'
 import { CsiDrivers } from './drivers.ts'
 import { CsiPlaces } from './places.ts'
 import { UsedVolumes } from './used-volumes.ts'
-import { CsiVolumes } from './volumes.ts'
+import { CsiVolumes, type CsiVolumesDeps } from './volumes.ts'
 
 export interface CsiStorageDeps {
   readonly client: Client
@@ -23,6 +23,8 @@ export interface CsiStorageDeps {
   readonly node: () => Node | undefined
   /** A volume of the Pod that took long is there now, or cannot be had. */
   readonly wake: (podUid: string) => void
+  /** Ends a Pod that can never start here. */
+  readonly refuse?: CsiVolumesDeps['refuse']
 }
 
 export interface CsiStorageOptions {

@@ -12,16 +12,16 @@ import { csiFailed } from '../../errors.ts'
 import { csiAttachLookMs } from '../../limits.ts'
 import { readObject } from '../../objects-reader.ts'
 import { oneByOne } from '../../one-by-one.ts'
-import { identityOf } from '../../view.ts'
+import { identityOf, type Refusal } from '../../view.ts'
 import { giveToGroup } from '../group-ownership.ts'
 import { roomAt } from '../guarded-paths.ts'
 import type { Room } from '../guarded-paths.ts'
 import { isMountPoint } from '../mount-table.ts'
 import type { TokenKeeper } from '../tokens.ts'
 import type { PodVolume } from '../types.ts'
-import { isVolumeMissing } from './driver.ts'
+import { isVolumeMissing, resourceExhausted } from './driver.ts'
 import type { CsiDriver, PublishRequest, Texts, VolumeUsage } from './driver.ts'
-import type { CsiDrivers } from './drivers.ts'
+import { type CsiDrivers, readDeclaration } from './drivers.ts'
 import { InOrder } from './in-order.ts'
 import type { CsiPlaces, PlacedVolume } from './places.ts'
 import { capabilityOf, checkLifecycle, groupToGive, podAttributes } from './requests.ts'
@@ -32,9 +32,11 @@ export interface CsiVolumesDeps {
   readonly transport: Transport
   readonly clock: Clock
   readonly tokens: TokenKeeper
-  readonly drivers: Pick<CsiDrivers, 'get' | 'expect'>
+  readonly drivers: Pick<CsiDrivers, 'get' | 'expect' | 'recount'>
   readonly used: Pick<UsedVolumes, 'take' | 'isAttached' | 'release'>
   readonly places: CsiPlaces
+  /** Ends a Pod that can never start here, so that its controller makes another. */
+  readonly refuse?: ((podUid: string, refusal: Refusal) => void) | undefined
 }
 
 /** Says what a set-up waits for; asked only if somebody wants to know. */
@@ -74,7 +76,7 @@ export class CsiVolumes {
       const { places } = this.#deps
       const driver = this.#driver(source.driver, identityOf(wanted.pod).uid)
       await places.begin(placed)
-      const publishContext = attachedAs === undefined ? {} : await this.#attached(source, attachedAs, signal, report)
+      const publishContext = attachedAs === undefined ? {} : await this.#attached(wanted, source, attachedAs, signal, report)
       const isStaging = !source.isInline && driver.can('STAGE_UNSTAGE_VOLUME')
       const request = {
         volumeId: source.handle, publishContext, volumeContext: source.attributes, volumeCapability: capabilityOf(wanted.pod, source, driver),
@@ -175,7 +177,7 @@ export class CsiVolumes {
 
   /** How the driver wants to be treated, as far as anybody has said so. */
   declared(driver: string): Promise<CSIDriver | undefined> {
-    return readObject<CSIDriver>(this.#deps.transport, `/apis/storage.k8s.io/v1/csidrivers/${encodeURIComponent(driver)}`)
+    return readDeclaration(this.#deps.transport, driver)
   }
 
   /** What is in the Secret; nothing without a reference. */
@@ -195,8 +197,12 @@ export class CsiVolumes {
   }
 
   async #publishFields(wanted: PodVolume, source: CsiSource, declared: CSIDriver | undefined): Promise<Pick<PublishRequest, 'readonly' | 'secrets' | 'volumeContext'>> {
-    const volumeContext = { ...source.attributes, ...podAttributes(wanted.pod, source, declared), ...await this.#tokens(wanted, declared) }
-    return { readonly: source.readOnly, secrets: await this.secrets(source.publishSecret), volumeContext }
+    const tokens = await this.#tokens(wanted, declared)
+    const secrets = await this.secrets(source.publishSecret)
+    const volumeContext = { ...source.attributes, ...podAttributes(wanted.pod, source, declared) }
+    // Drivers keep secrets out of their logs.
+    if (declared?.spec.serviceAccountTokenInSecrets === true) return { readonly: source.readOnly, secrets: { ...secrets, ...tokens }, volumeContext }
+    return { readonly: source.readOnly, secrets, volumeContext: { ...volumeContext, ...tokens } }
   }
 
   async #tokens({ pod }: PodVolume, declared: CSIDriver | undefined): Promise<Texts> {
@@ -210,7 +216,7 @@ export class CsiVolumes {
   }
 
   /** Waits until the volume is attached to this machine; answers what the driver's controller has to say to its node plugin. */
-  async #attached(source: CsiSource, name: string, signal: AbortSignal, report: Report): Promise<Texts> {
+  async #attached(wanted: PodVolume, source: CsiSource, name: string, signal: AbortSignal, report: Report): Promise<Texts> {
     const { used, clock } = this.#deps
     report(async () => {
       const error = (await this.#attachment(source))?.status?.attachError?.message
@@ -220,9 +226,20 @@ export class CsiVolumes {
     for (;;) {
       const { status } = (await used.isAttached(name) ? await this.#attachment(source) : undefined) ?? {}
       if (status?.attached === true) return status.attachmentMetadata ?? {}
+      await this.#giveUpIfFull(wanted, source)
       await delay(clock, csiAttachLookMs)
       signal.throwIfAborted()
     }
+  }
+
+  /** A driver whose limit of volumes changes may find the machine full after the Pod was put there. Then the scheduler must learn the new limit. */
+  async #giveUpIfFull({ pod }: PodVolume, source: CsiSource): Promise<void> {
+    if ((await this.declared(source.driver))?.spec.nodeAllocatableUpdatePeriodSeconds === undefined) return
+    if ((await this.#attachment(source))?.status?.attachError?.errorCode !== resourceExhausted) return
+    await this.#deps.drivers.recount(source.driver)
+    const message = `Node has reached its volume attachment limit, rejecting pod: no room for the volume ${source.name}`
+    this.#deps.refuse?.(identityOf(pod).uid, { reason: 'VolumeAttachmentLimitExceeded', message })
+    throw csiFailed.make({ reason: message })
   }
 
   #attachment({ driver, handle }: CsiSource): Promise<VolumeAttachment | undefined> {

@@ -27,7 +27,7 @@ const template = { metadata: { labels: { app: 'e2e' } }, spec: { containers: [{ 
 const workload = { selector: { matchLabels: { app: 'e2e' } }, template }
 const conditions = (type: string): JsonObject => ({ conditions: [{ type, status: 'True', reason: 'E2E', message: 'Set from e2e test' }] })
 const conditionStatus = [conditions('StatusPatched'), conditions('StatusUpdate')] as const
-const balanced = (ip: string): JsonObject => ({ loadBalancer: { ingress: [{ ip }] } })
+const balanced = (ip: string): JsonObject => ({ loadBalancer: { ingress: [{ ip, ipMode: 'VIP' }] } })
 
 const lifecycles: readonly Lifecycle[] = [
   { title: 'ConfigMap should run through a ConfigMap lifecycle', group: '/api/v1', resource: 'configmaps', object: { data: { valueName: 'value' } } },

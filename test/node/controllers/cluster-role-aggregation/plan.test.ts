@@ -20,7 +20,7 @@ describe('controllers / cluster role aggregation', () => {
   it('a selector with a mistyped operator is refused; if it is stored already it chooses no role, not all', () => {
     const mistyped = { metadata: { name: 'view' }, aggregationRule: { clusterRoleSelectors: [{ matchExpressions: [{ key: 'view', operator: 'in', values: ['true'] }] }] } }
     const context = { nowMs: 0, operation: 'create', subresource: '', random: { uid: () => 'u', suffix: () => 'x' } } as const
-    deepEqual(clusterRoles.validate(mistyped, undefined, context).map(({ field }) => field), ['aggregationRule.clusterRoleSelectors[0].matchExpressions[0].operator'])
+    deepEqual(clusterRoles.validate(mistyped, undefined, context).map(({ field }) => field), ['aggregationRule.clusterRoleSelectors[0].matchExpressions[0].operator', 'aggregationRule.clusterRoleSelectors[0]'])
     deepEqual(aggregatedRules({ ...mistyped, rules: [rule('secrets')] }, [role('admin', {}, rule('secrets'))]), [])
   })
 

@@ -90,6 +90,8 @@ describe('controllers / endpoints / slices', () => {
       service: service({ trafficDistribution }), pods: [pod(1), pod(2, { ready: false })], node: (name) => ({ metadata: { name, labels: { 'topology.kubernetes.io/zone': 'east' } } }), slices: [],
     }).create[0]?.endpoints.map((endpoint) => endpoint.hints)
     assert.deepEqual(hints('PreferClose'), [{ forZones: [{ name: 'east' }] }, undefined])
+    assert.deepEqual(hints('PreferSameZone'), hints('PreferClose'))
+    assert.deepEqual(hints('PreferSameNode'), [{ forZones: [{ name: 'east' }], forNodes: [{ name: pod(1).spec?.nodeName }] }, undefined])
     assert.deepEqual(hints(), [undefined, undefined])
   })
 

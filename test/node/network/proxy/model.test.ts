@@ -111,6 +111,23 @@ describe('network / proxy / model', () => {
     equal(backends({ slices: meant(zones), zone: 'north' }).length, 3)
     equal(backends({ slices: meant(['west', 'east', undefined]), zone: 'west' }).length, 3)
   })
+  it('prefers endpoints for its own node, and then those for its zone', () => {
+    const base = slice([{ address: '10.244.1.2', node: 'a' }, { address: '10.244.2.2', node: 'b' }, { address: '10.244.3.2', node: 'c' }])
+    const endpoints = base.endpoints.map((one) => ({ ...one, hints: { forNodes: [{ name: one.nodeName ?? '' }], forZones: [{ name: one.nodeName === 'a' ? 'west' : 'east' }] } }))
+    const slices = [{ ...base, endpoints }]
+    deepEqual(backends({ slices, self: 'b', zone: 'east' }), ['10.244.2.2:8080'])
+    deepEqual(backends({ slices, self: 'd', zone: 'east' }), ['10.244.2.2:8080', '10.244.3.2:8080'])
+    equal(backends({ slices, self: 'd' }).length, 3)
+  })
+  it('admits only the clients that the older annotation names, unless the field names others', () => {
+    const metadata = { ...service.metadata, annotations: { 'service.beta.kubernetes.io/load-balancer-source-ranges': ' 192.0.2.7/32, 192.0.2.9/32' } }
+    const sources = (loadBalancerSourceRanges: readonly string[]): unknown => {
+      const balanced = { metadata, spec: { ...service.spec, loadBalancerSourceRanges }, status: { loadBalancer: { ingress: [{ ip: '198.51.100.1' }] } } }
+      return new ProxyModel().next(input({ services: [balanced] }), []).find(({ frontend }) => frontend.address === '198.51.100.1')?.sources
+    }
+    deepEqual(sources([]), ['192.0.2.7', '192.0.2.9'])
+    deepEqual(sources(['192.0.2.1/32']), ['192.0.2.1'])
+  })
   it('a host port is open at the address that the Pod names, and at all when it names none', () => {
     const ports = [{ containerPort: 53, hostPort: 53, hostIP: '127.0.0.1', protocol: 'UDP' }, { containerPort: 80, hostPort: 8080, hostIP: '0.0.0.0' }, { containerPort: 81, hostPort: 8081 }, { containerPort: 82 }]
     const pod: Pod = { metadata: { name: 'p' }, spec: { containers: [{ name: 'c', ports }] }, status: { phase: 'Running', podIP: '10.244.1.9' } }

@@ -114,6 +114,20 @@ describe('resources / allocation', () => {
     assert.throws(() => draw(1), allocationExhausted.is)
   })
 
+  it('goes on in further networks when its own is full, and leaves the addresses of the API and of DNS out', () => {
+    const ranges = { ...earlierNetwork, services: '192.168.7.0/24' }
+    const taken = new Set(Array.from({ length: 239 }, (_, at) => `clusterips/192.168.7.${16 + at}`))
+    const draw = (seed: number): string => allocateAddress('', (key) => taken.has(key), seed, 'IPv4', ranges, ['fd00:7::/64', '192.168.7.8/29', '10.9.0.0/30'])
+    const drawn = Array.from({ length: 7 }, (_, count) => {
+      const address = draw(count * 7919)
+      taken.add(`clusterips/${address}`)
+      return address
+    })
+    assert.deepEqual(new Set(drawn), new Set([...[9, 11, 12, 13, 14].map((last) => `192.168.7.${last}`), '10.9.0.1', '10.9.0.2']))
+    assert.throws(() => draw(1), allocationExhausted.is)
+    assert.match(allocateAddress('', (key) => key.includes('fd00:10:96:'), 1, 'IPv6', ranges, ['fd00:7::/64']), /^fd00:7::/)
+  })
+
   it('finds an address in a half-full /12 by a few questions', () => {
     const ranges = { ...earlierNetwork, services: '172.16.0.0/12' }
     for (let seed = 0; seed < 200; seed += 1) {

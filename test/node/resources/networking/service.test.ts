@@ -13,7 +13,7 @@ describe('resources / service', () => {
   it('says that addresses of anybody are not served, and what is', () => {
     const told = warnings({ type: 'ClusterIP', externalIPs: ['192.0.2.7'] })
     equal(told.length, 1)
-    match(told[0] ?? '', /externalIPs is not served.*type LoadBalancer/)
+    match(told[0] ?? '', /externalIPs has no effect.*type LoadBalancer/)
     deepEqual(warnings({ type: 'ClusterIP' }), [])
   })
 

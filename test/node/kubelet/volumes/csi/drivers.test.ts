@@ -23,6 +23,21 @@ describe('kubelet / volumes / csi / drivers', () => {
     equal(bench.node?.metadata.annotations?.['csi.volume.kubernetes.io/nodeid'], undefined)
   })
 
+  it('are asked again and again how many volumes fit, if they have declared a period', async () => {
+    bench = await CsiBench.start({}, { nodeAllocatableUpdatePeriodSeconds: 0.01 })
+    bench.driver.volumesMost = 5
+    await eventually('the CSINode has the new limit', () => entries()?.[0]?.allocatable?.count === 5)
+  })
+
+  it('get a new entry when they call the machine otherwise, since the API lets none change so', async () => {
+    bench = await CsiBench.start()
+    bench.api.change(path, (node: CSINode) => ({ ...node, spec: { drivers: [{ name: 'test.csi', nodeID: 'earlier' }] } }))
+    const before = bench.api.writes.length
+    await bench.restart()
+    await eventually('the entry is the new one', () => entries()?.[0]?.nodeID === 'node-1')
+    equal(bench.api.writes.slice(before).filter((write) => write.includes('csinodes')).length, 2)
+  })
+
   it('keep their entries while the daemon restarts, and get new ones with a new Node', async () => {
     bench = await CsiBench.start()
     bench.api.put('/apis/storage.k8s.io/v1/csinodes', { metadata: { name: 'other' }, spec: { drivers: [] } } as never)

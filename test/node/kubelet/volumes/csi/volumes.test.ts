@@ -3,7 +3,9 @@ import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { sizeToGrowTo } from '../../../../../node/kubelet/volumes/csi/growth.ts'
 import { VolumeRooms } from '../../../../../node/kubelet/volumes/volume-rooms.ts'
+import type { PersistentVolumeClaim } from '../../../../../node/objects/generated/core-v1.ts'
 import { systemClock } from '../../../../../node/platform/clock.ts'
 import { CsiBench } from '../../../../support/csi/bench.ts'
 import { eventually } from '../../../../support/eventually.ts'
@@ -77,6 +79,43 @@ describe('kubelet / volumes / csi / volumes', () => {
     })
     await bench.delete(pod)
     deepEqual([bench.calls, bench.driver.store.volumes()], [['NodePublishVolume', 'NodeUnpublishVolume'], []])
+  })
+
+  it('hands tokens over as secrets to a driver that asks for that', async () => {
+    bench = await CsiBench.start({}, { attachRequired: false, tokenRequests: [{ audience: 'bank' }], serviceAccountTokenInSecrets: true })
+    bench.addVolume('v1')
+    await bench.setUp(bench.podOf('a', 'v1'))
+    const request = bench.driver.store.calls('NodePublishVolume')[0]?.request
+    match(JSON.stringify(request?.['secrets']), /serviceAccount\.tokens.*bank/)
+    deepEqual(request?.['volumeContext'], {})
+  })
+
+  it('ends a Pod for whose volume the machine has no room, if the limit of its driver changes', async () => {
+    bench = await CsiBench.start({ needsAttachment: true }, { nodeAllocatableUpdatePeriodSeconds: 3600 })
+    bench.addVolume('v1')
+    const name = 'csi-' + createHash('sha256').update('v1test.csin1').digest('hex')
+    const status = { attached: false, attachError: { message: 'no slot', errorCode: 8 } }
+    bench.api.put('/apis/storage.k8s.io/v1/volumeattachments', { metadata: { name }, spec: { attacher: 'test.csi', nodeName: 'n1', source: {} }, status })
+    await rejects(bench.look(bench.podOf('a', 'v1')))
+    await eventually('the Pod is refused', () => bench.refused.includes('a VolumeAttachmentLimitExceeded'))
+  })
+
+  it('says in the claim that a file system can never grow so far, and asks no more', async () => {
+    bench = await CsiBench.start()
+    bench.addVolume('v1')
+    const pod = bench.podOf('a', 'v1')
+    await bench.setUp(pod)
+    const path = '/api/v1/namespaces/default/persistentvolumeclaims/v1'
+    bench.driver.store.order('NodeExpandVolume', { kind: 'fail', code: 11, times: 9 })
+    bench.api.change('/api/v1/persistentvolumes/pv-v1', (volume: { spec: object }) => ({ ...volume, spec: { ...volume.spec, capacity: { storage: '16Mi' } } }))
+    bench.api.change(path, (one: { status: object }) => ({ ...one, status: { ...one.status, allocatedResourceStatuses: { storage: 'NodeResizePending' } } }))
+    const claim = await eventually('the claim says so', async () => {
+      await bench.look(pod)
+      const found = bench.api.get<PersistentVolumeClaim>(path)
+      return found?.status?.allocatedResourceStatuses?.['storage'] === 'NodeResizeInfeasible' ? found : undefined
+    })
+    deepEqual(claim.status?.conditions?.map(({ type }) => type), ['NodeResizeError'])
+    equal(sizeToGrowTo(claim, bench.api.get('/api/v1/persistentvolumes/pv-v1')), undefined)
   })
 
   it('publishes a volume again and again for drivers that want new tokens, without waiting for them', async () => {

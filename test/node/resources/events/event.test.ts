@@ -1,8 +1,8 @@
 // Events in both versions: one stored form, and nothing lost on the way there and back.
 import assert from 'node:assert/strict'
-import { decodeTyped } from '../../../node/objects/decode.ts'
-import { events, fromStoredEvent, newEvents, toStoredEvent } from '../../../node/resources/event.ts'
-import type { JsonObject } from '../../../node/objects/json.ts'
+import { decodeTyped } from '../../../../node/objects/decode.ts'
+import { events, fromStoredEvent, newEvents, toStoredEvent } from '../../../../node/resources/events/event.ts'
+import type { JsonObject } from '../../../../node/objects/json.ts'
 
 const fresh: JsonObject = {
   kind: 'Event', apiVersion: 'events.k8s.io/v1', metadata: { name: 'x', namespace: 'n' }, eventTime: '2001-01-01T00:00:00.000000Z', reportingController: 'a.com/b', reportingInstance: 'i',
@@ -20,8 +20,9 @@ describe('resources / event', () => {
   })
 
   it('may lie in another namespace than its object if it has the time of the newer version', () => {
+    const reported = { reportingComponent: 'a', reportingInstance: 'a', action: 'Start', reason: 'Started' }
     const isTaken = (namespace: string, about: string, eventTime: string | null): boolean =>
-      events.validate({ metadata: { name: 'x', namespace }, involvedObject: { namespace: about }, eventTime }, undefined, { nowMs: 0, operation: 'create', subresource: '', random: { uid: () => 'u', suffix: () => 'x' } }).length === 0
+      events.validate({ metadata: { name: 'x', namespace }, involvedObject: { namespace: about }, eventTime, ...reported }, undefined, { nowMs: 0, operation: 'create', subresource: '', random: { uid: () => 'u', suffix: () => 'x' } }).length === 0
     const places = [['n', 'n'], ['n', 'other'], ['default', ''], ['kube-system', ''], ['n', '']] as const
     assert.deepEqual(places.map(([namespace, about]) => isTaken(namespace, about, null)), [true, false, true, false, false])
     assert.deepEqual(places.map(([namespace, about]) => isTaken(namespace, about, '2001-01-01T00:00:00.000000Z')), [true, true, true, true, false])

@@ -1,16 +1,16 @@
 // Events: what happened to an object. They are stored once, in the form of core/v1; events.k8s.io/v1 shows the same objects
-// with other field names. A missing time or source is no error: old clients write only half of the fields.
-import { numberIn, objectIn, stringIn, valueIn, withFields } from '../objects/access.ts'
-import { pathSegment } from '../objects/names.ts'
-import { timeMs, ageCell } from '../objects/times.ts'
-import { name } from './cells.ts'
-import { defineKind } from './kind.ts'
-import type { FieldErrors } from './field-errors.ts'
-import type { Event as CoreEvent } from '../objects/generated/core-v1.ts'
-import type { Event as NewEvent } from '../objects/generated/events-v1.ts'
-import type { Json, JsonObject } from '../objects/json.ts'
-import type { JsonOf } from '../objects/typed-json.ts'
-import type { ResourceDefinition } from './types.ts'
+// with other field names. event-checks.ts says what is wrong with one.
+import { numberIn, objectIn, stringIn, valueIn, withFields } from '../../objects/access.ts'
+import { pathSegment } from '../../objects/names.ts'
+import { timeMs, ageCell } from '../../objects/times.ts'
+import { name } from '../cells.ts'
+import { validateEvent, validateNewEvent } from './event-checks.ts'
+import { defineKind } from '../kind.ts'
+import type { Event as CoreEvent } from '../../objects/generated/core-v1.ts'
+import type { Event as NewEvent } from '../../objects/generated/events-v1.ts'
+import type { Json, JsonObject } from '../../objects/json.ts'
+import type { JsonOf } from '../../objects/typed-json.ts'
+import type { ResourceDefinition } from '../types.ts'
 
 /** Pairs of field names: core/v1, events.k8s.io/v1. */
 const renamed: readonly (readonly [string, string])[] = [
@@ -35,17 +35,6 @@ function withoutEmpty(object: JsonObject): JsonObject {
   const reporting = ['reportingController', 'reportingInstance'].filter((field) => object[field] === '')
   const complete = isShown ? { reportingComponent: object.reportingComponent ?? '', reportingInstance: object.reportingInstance ?? '' } : Object.fromEntries(reporting.map((field) => [field, undefined]))
   return withFields(object, complete)
-}
-
-function validate(errors: FieldErrors, object: JsonOf<Event>, regarding: EventFields['regarding']): void {
-  const namespace = stringIn(object, 'metadata', 'namespace')
-  const about = stringIn(object, regarding, 'namespace')
-  // Events about cluster-scoped objects live in the default namespace.
-  const isOld = timeMs(object.eventTime) === undefined
-  const homes = isOld ? ['', 'default'] : ['', 'default', 'kube-system']
-  // Those of today's recorders may be kept in another namespace than their object.
-  const isRight = about === '' ? homes.includes(namespace) : about === namespace || !isOld
-  if (!isRight) errors.invalid(`${regarding}.namespace`, about, 'does not match event.namespace')
 }
 
 /** An event of either version. */
@@ -95,7 +84,7 @@ export const events = defineKind({
   createsOnUpdate: true,
   // Recorders name them after their object, such as `system:controller:job.17f3`.
   nameRule: pathSegment,
-  validate: (errors, object) => validate(errors, object, 'involvedObject'),
+  validate: (errors, object) => validateEvent(errors, object, 'reportingComponent'),
   cells: (object, nowMs) => cells(object, nowMs, coreFields),
   selectable: (object) => ({
     ...selectable(object, 'involvedObject'),
@@ -109,7 +98,7 @@ export const newEvents: ResourceDefinition = {
     key: 'events.k8s.io/v1/events',
     definition: 'io.k8s.api.events.v1.Event',
     createsOnUpdate: true,
-    validate: (errors, object) => validate(errors, object, 'regarding'),
+    validate: (errors, object, old) => validateNewEvent(errors, toStoredEvent(object), old && toStoredEvent(old)),
     cells: (object, nowMs) => cells(object, nowMs, eventFields),
     selectable: (object) => ({ ...selectable(object, 'regarding'), reportingController: stringIn(object, 'reportingController') }),
   }),
