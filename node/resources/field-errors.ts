@@ -120,12 +120,6 @@ export class FieldErrors {
   among(field: string, value: string, supported: readonly string[]): void {
     if (!supported.includes(value)) this.notSupported(field, value, supported)
   }
-
-  /** The name must be there, and pass a check of node/objects/names.ts. */
-  named(field: string, name: string, check: (name: string) => readonly string[]): void {
-    if (name === '') this.required(field)
-    else this.each(field, name, check(name))
-  }
 }
 
 const withMessage = (head: string, message: string): string => (message === '' ? head : `${head}: ${message}`)

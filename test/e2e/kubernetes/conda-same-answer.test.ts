@@ -46,10 +46,14 @@ describe('e2e / kubernetes / the same answer', function () {
     ok(meetsGoal(counted), [...differenceLines(counted, 40, 220), ...totalLines(counted)].join('\n'))
   })
 
-  it('is given to a list that is streamed by watch, as objects, metadata, a Table and in binary', async () => {
+  it('is given to a list that is streamed by watch, as objects, as metadata, as a Table and to a client of the binary form', async () => {
     const shoal = await startShoal()
-    const forms = ['json', 'json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io', 'json;as=Table;v=v1;g=meta.k8s.io', 'vnd.kubernetes.protobuf',
-      'vnd.kubernetes.protobuf;as=PartialObjectMetadata;v=v1;g=meta.k8s.io']
+    const metadata = 'as=PartialObjectMetadata;v=v1;g=meta.k8s.io'
+    // Clients that prefer the binary form take JSON as well.
+    const forms = [
+      'json', `json;${metadata}`, 'json;as=Table;v=v1;g=meta.k8s.io',
+      'vnd.kubernetes.protobuf,application/json', `vnd.kubernetes.protobuf;${metadata},application/json;${metadata}`,
+    ]
     const list = 'sendInitialEvents=true&resourceVersionMatch=NotOlderThan'
     const queries = [`${list}&allowWatchBookmarks=true`, `${list}&allowWatchBookmarks=true&resourceVersion=0`, list, 'allowWatchBookmarks=true']
     const all = async (server: Server): Promise<readonly (readonly string[])[]> => {

@@ -25,6 +25,13 @@ describe('apiserver / custom resources', () => {
     return fixture.http(stringIn(request, 'method'), stringIn(request, 'path'), { body: JSON.stringify(request.body), headers: { 'content-type': 'application/json', ...headers } })
   }
 
+  it('the status of a definition keeps the generation that its writer has seen', async () => {
+    const path = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/widgets.facts.example.com/status'
+    const body = ['/status', '/status/conditions/0'].map((place) => ({ op: 'add', path: `${place}/observedGeneration`, value: 1 }))
+    const { status }: JsonObject = JSON.parse((await send({ method: 'PATCH', path, body, headers: { 'Content-Type': 'application/json-patch+json' } })).text)
+    deepEqual([objectIn(status)['observedGeneration'], objectsIn(status, 'conditions')[0]?.['observedGeneration']], [1, 1])
+  })
+
   it('defaults make no object larger than may be stored', async () => {
     const filled = { type: 'array', items: { type: 'object', properties: { text: { type: 'string', default: 'x'.repeat(10_000) } } } }
     const names = { plural: 'fillers', singular: 'filler', kind: 'Filler', listKind: 'FillerList' }
