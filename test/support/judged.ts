@@ -22,6 +22,6 @@ export function judged(kind: ResourceDefinition, given: JsonObject, old?: JsonOb
     object,
     fields: errors.map(({ field }) => field),
     faults: errors.map(({ field, detail }) => `${field}: ${detail}`),
-    warnings: kind.warnings(object, old, context),
+    warnings: kind.warnings?.(object, old, context) ?? [],
   }
 }

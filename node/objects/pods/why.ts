@@ -105,7 +105,11 @@ const placing: readonly (readonly [RegExp, string])[] = [
   [/volume node affinity/, 'Its volume lies on a Node that cannot take it: `shoal why node/NAME` says why.'],
   [/node affinity|node selector/, 'No Node has the labels that the Pod wants: change nodeSelector or affinity, or label a Node.'],
   [/unbound|persistentvolumeclaim/i, 'Its volume claim cannot be used yet: `shoal why pvc/NAME` says why.'],
+  [/didn't support|required features/, 'Upgrade kernel, container runtime or Shoal on a machine, or do without that feature.'],
   [/free ports/, 'Every Node has something on that host port already.'],
+  [/support user namespaces/, 'A Node needs containerd 2.0, runc 1.2 and Linux 6.3 or later, and Shoal must run as root there. Or leave out hostUsers: false.'],
+  [/support image volumes/, 'Install containerd 2.1 or later on a Node, or copy the files into an emptyDir in an init container.'],
+  [/support supplementalGroupsPolicy/, 'Install containerd 2.0 or later on a Node, or leave out supplementalGroupsPolicy.'],
   [/unschedulable/, 'Nodes are cordoned: `kubectl uncordon` opens them again.'],
   [/pod affinity|anti-affinity|topology spread/, 'The rules about which Pods may be together leave no place: relax them, or add a machine.'],
 ]
@@ -215,10 +219,13 @@ function waitingCause(looked: Looked, waiting: Waits): Cause | undefined {
   const { status: { name, image, lastState }, events } = looked
   const { reason = '', message } = waiting
   if (reason === 'CrashLoopBackOff') return crashOf(looked, lastState?.terminated)
+  if (reason === 'RestartingAllContainers') return { level: 'waiting', what: 'All its containers are started anew, as a restart rule says', remedy: '' }
   if (imageReasons.has(reason)) {
     const said = newest(events, ['Failed'], /pull/)?.message ?? message
+    const ofVolume = /^image "(.*?)" of (volume ".*?")/.exec(message ?? '')
+    const wanted = ofVolume === null ? `The image ${image} of container ${name}` : `The image ${ofVolume[1]} of ${ofVolume[2]}`
     const remedy = 'Is its name right, with registry and tag? A private registry needs imagePullSecrets; `shoal image load` brings an image from a file.'
-    return { level: 'broken', what: sentence(`The image ${image} of container ${name} cannot be had`, said), remedy }
+    return { level: 'broken', what: sentence(`${wanted} cannot be had`, said), remedy }
   }
   if (reason === 'CreateContainerConfigError' || reason === 'CreateContainerError' || reason === 'RunContainerError') return startCause(name, message)
   if (reason !== 'ContainerCreating' && reason !== 'PodInitializing' && reason !== '') return { level: 'broken', what: sentence(`Container ${name} waits`, reason, message), remedy: '' }
@@ -270,7 +277,7 @@ function containerCauses({ spec, status }: PodSeen, all: readonly EventSeen[], n
     const own = specs.find(({ name }) => name === one.name)
     const isSidecar = own?.restartPolicy === 'Always'
     const events = all.filter(({ involvedObject }) => involvedObject?.fieldPath?.endsWith(`{${one.name}}`) ?? true)
-    const isLasting = status?.phase !== 'Failed' && (areInit ? isSidecar : spec?.restartPolicy === 'Always')
+    const isLasting = status?.phase !== 'Failed' && (areInit ? isSidecar : (own?.restartPolicy ?? spec?.restartPolicy) === 'Always')
     return containerCause({ status: one, spec: own, isInit: areInit && !isSidecar, isLasting, events, nowMs }) ?? []
   })
   const first = causesOf(status?.initContainerStatuses, spec?.initContainers, true)
