@@ -18,7 +18,7 @@ import { podTopologyLabels } from './pods/topology-labels.ts'
 import { oneDefaultPriority, priority } from './priority.ts'
 import { rbacEscalation } from './rbac-escalation.ts'
 import { Rounds } from './rounds.ts'
-import { runtimeClass } from './runtime-class.ts'
+import { runtimeClass, runtimeOverhead } from './runtime-class.ts'
 import { serviceAccount } from './service-account.ts'
 import { inSpokenRelease } from './spoken-release.ts'
 import { serviceRanges } from './service-ranges.ts'
@@ -33,7 +33,9 @@ const plugins: readonly AdmissionPlugin[] = [
 ]
 
 /** Those that only judge, and see the object as it would be stored. */
-const judges: readonly AdmissionPlugin[] = [teamSettings, mountableSecrets, podSecurity, podResize, laterValues, ingressWarnings, claimWarnings, serviceRanges, deviceClaims]
+const judges: readonly AdmissionPlugin[] = [
+  teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, ingressWarnings, claimWarnings, serviceRanges, deviceClaims,
+]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */
 function isConfigured(resource: string, request: AdmissionRequest, world: AdmissionWorld): boolean {

@@ -4,23 +4,47 @@ import { has, isEqual, listIn, mapField, objectIn, stringIn, valueIn, withFields
 import type { JsonObject } from '../../objects/json.ts'
 import { forbidden } from '../status.ts'
 import { findFresh } from './find-fresh.ts'
-import type { AdmissionPlugin } from './types.ts'
+import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
+
+const isNewPod = ({ operation, definition, subresource }: AdmissionRequest): boolean =>
+  operation === 'create' && definition.group === '' && definition.resource === 'pods' && subresource === ''
+
+/** The class that the Pod names; undefined if it names none. */
+async function classOf({ definition, name, object }: AdmissionRequest, world: AdmissionWorld): Promise<JsonObject | undefined> {
+  const named = stringIn(object, 'spec', 'runtimeClassName')
+  if (named === '') return undefined
+  const found = await findFresh(world, 'node.k8s.io', 'runtimeclasses', '', named)
+  if (found === undefined) throw forbidden(definition, name, `pod rejected: RuntimeClass "${named}" not found`)
+  return found
+}
+
+const otherOverhead = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead"
 
 export const runtimeClass: AdmissionPlugin = {
   name: 'RuntimeClass',
-  handles: ({ operation, definition, subresource }) =>
-    operation === 'create' && definition.group === '' && definition.resource === 'pods' && subresource === '',
-  admit: async ({ definition, name, object }, world) => {
+  handles: isNewPod,
+  admit: async (request, world) => {
+    const { definition, name, object } = request
     const refuse = (why: string): Error => forbidden(definition, name, why)
-    const named = stringIn(object, 'spec', 'runtimeClassName')
-    const found = named === '' ? undefined : await findFresh(world, 'node.k8s.io', 'runtimeclasses', '', named)
-    if (named !== '' && found === undefined) throw refuse(`pod rejected: RuntimeClass "${named}" not found`)
-    const overhead = valueIn(found, 'overhead', 'podFixed')
-    if (has(object, 'spec', 'overhead') && !isEqual(valueIn(object, 'spec', 'overhead'), overhead)) {
-      throw refuse(overhead === undefined ? 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead' : "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead")
-    }
+    const found = await classOf(request, world)
     if (found === undefined) return object
-    return mapField(object, 'spec', (spec) => withFields(spec, { ...(overhead === undefined ? {} : { overhead }), ...placement(spec, objectIn(found, 'scheduling'), refuse) }))
+    const [overhead, own] = [valueIn(found, 'overhead', 'podFixed'), valueIn(object, 'spec', 'overhead')]
+    if (overhead !== undefined && own !== undefined && !isEqual(own, overhead)) throw refuse(otherOverhead)
+    return mapField(object, 'spec', (spec) => withFields(spec, { overhead: overhead ?? own, ...placement(spec, objectIn(found, 'scheduling'), refuse) }))
+  },
+}
+
+/** Only its class gives a Pod an overhead: not its author, nor a webhook. */
+export const runtimeOverhead: AdmissionPlugin = {
+  name: 'RuntimeClass',
+  handles: isNewPod,
+  admit: async (request, world) => {
+    const { definition, name, object } = request
+    if (!has(object, 'spec', 'overhead')) return object
+    const overhead = valueIn(await classOf(request, world), 'overhead', 'podFixed')
+    if (isEqual(valueIn(object, 'spec', 'overhead'), overhead)) return object
+    const why = overhead === undefined ? 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead' : otherOverhead
+    throw forbidden(definition, name, why)
   },
 }
 

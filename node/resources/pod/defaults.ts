@@ -40,6 +40,7 @@ function accountDefaults(spec: JsonOf<PodSpec>): JsonOf<PodSpec> {
 export function podDefaults(pod: JsonOf<Pod>): JsonObject {
   return mapField(pod, 'spec', (given) => {
     let spec = withDefaults(podSpecDefaults(given), { enableServiceLinks: true })
+    if ((numberIn(spec, 'terminationGracePeriodSeconds') ?? 0) < 0) spec = withFields(spec, { terminationGracePeriodSeconds: 1 })
     const isHostNetwork = isTrue(spec, 'hostNetwork')
     const complete = (container: JsonOf<Container>): JsonOf<Container> => requestsFromLimits(isHostNetwork ? mapItems(container, 'ports', hostPortDefault) : container)
     for (const list of lastingLists) spec = mapItems(spec, list, complete)
