@@ -14,6 +14,7 @@ import type { BodyKind } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
 import { changeObject } from '../verbs/changing.ts'
 import type { Change } from '../verbs/changing.ts'
+import { placeInNamespace } from '../verbs/creating.ts'
 import { patchValue, readPatch } from '../verbs/patching.ts'
 import { metadataText, withMetadata } from '../rest.ts'
 import type { Rest } from '../rest.ts'
@@ -32,7 +33,8 @@ export async function handleScale(rest: Rest, call: Call, definition: ResourceDe
       const options = readWriteOptions(call, 'UpdateOptions')
       const { object } = await readObject(call.body, scaleKind, options.fieldValidation)
       checkName(object, name)
-      return changeScale(rest, call, { definition, namespace, name, options }, () => Promise.resolve(object))
+      const placed = placeInNamespace(object, definition, namespace)
+      return changeScale(rest, call, { definition, namespace, name, options }, () => Promise.resolve(placed))
     }
     case 'PATCH': {
       const patch = await readPatch(call)
@@ -62,8 +64,9 @@ async function changeScale(
       // A custom resource says itself what its numbers may be.
       if (definition.form === undefined) checkScale(scale, target.name)
       const version = metadataText(scale, 'resourceVersion')
+      const uid = metadataText(scale, 'uid') || metadataText(old, 'uid')
       const changed = setPath(old, (definition.scale?.specReplicas ?? '').split('.').filter((part) => part !== ''), replicas)
-      return { object: withMetadata(changed, { resourceVersion: version === '' ? undefined : version }) }
+      return { object: withMetadata(changed, { resourceVersion: version === '' ? undefined : version, uid }) }
     },
   })
   if (answer.kind === 'value') return { ...answer, value: scaleOf(definition, answer.value) }

@@ -1,5 +1,5 @@
 // Daemon sets: one Pod on every node that fits. Source: Kubernetes concepts, DaemonSet.
-import { isEqual, mapField, numberIn, objectIn, stringIn, valueIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
+import { has, isEqual, mapField, numberIn, objectIn, stringIn, valueIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
 import { age, containerCells, labelsCell, name, selectorCell } from '../cells.ts'
 import { defineKind } from '../kind.ts'
@@ -15,8 +15,17 @@ import type { JsonOf } from '../../objects/typed-json.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import type { StrategyContext } from '../types.ts'
 
+const generationKey = 'deprecated.daemonset.template.generation'
+
+function withGeneration(set: JsonOf<DaemonSet>, count: string): JsonOf<DaemonSet> {
+  const annotations = { ...objectIn(set, 'metadata', 'annotations'), [generationKey]: count }
+  return withFields(set, { metadata: withFields(metadataOf(set), { annotations }) })
+}
+
 function defaults(set: JsonOf<DaemonSet>): JsonObject {
-  return mapField(templateDefaults(set), 'spec', (given) => {
+  // As a default, the annotation belongs to whoever writes the set.
+  const counted = has(set, 'metadata', 'annotations', generationKey) ? set : withGeneration(set, '0')
+  return mapField(templateDefaults(counted), 'spec', (given) => {
     const spec = withDefaults(given, { revisionHistoryLimit: 10, updateStrategy: {} })
     return mapField(spec, 'updateStrategy', (value) => {
       const strategy = withTexts(value, { type: 'RollingUpdate' })
@@ -26,15 +35,12 @@ function defaults(set: JsonOf<DaemonSet>): JsonObject {
   })
 }
 
-const generationKey = 'deprecated.daemonset.template.generation'
-
 /** Counts changes of the template in the annotation that old clients read. A new set may begin at any count. */
 function prepare(set: JsonOf<DaemonSet>, old: JsonOf<DaemonSet> | undefined): JsonObject {
   const stated = Number(stringIn(old ?? set, 'metadata', 'annotations', generationKey))
   const before = Number.isSafeInteger(stated) ? stated : 0
   const isChanged = old !== undefined && !isEqual(valueIn(set, 'spec', 'template'), valueIn(templateDefaults(old), 'spec', 'template'))
-  const annotations = { ...objectIn(set, 'metadata', 'annotations'), [generationKey]: String(Math.max(1, before + (isChanged ? 1 : 0))) }
-  return withFields(set, { metadata: withFields(metadataOf(set), { annotations }) })
+  return withGeneration(set, String(Math.max(1, before + (isChanged ? 1 : 0))))
 }
 
 function validateStrategy(errors: FieldErrors, strategy: JsonOf<DaemonSetUpdateStrategy>): void {
