@@ -27,7 +27,7 @@ const template = { metadata: { labels: { app: 'e2e' } }, spec: { containers: [{ 
 const workload = { selector: { matchLabels: { app: 'e2e' } }, template }
 const conditions = (type: string): JsonObject => ({ conditions: [{ type, status: 'True', reason: 'E2E', message: 'Set from e2e test' }] })
 const conditionStatus = [conditions('StatusPatched'), conditions('StatusUpdate')] as const
-const balanced = (ip: string): JsonObject => ({ loadBalancer: { ingress: [{ ip, ipMode: 'VIP' }] } })
+const balanced = (ip: string, more: JsonObject = {}): JsonObject => ({ loadBalancer: { ingress: [{ ip, ...more }] } })
 
 const lifecycles: readonly Lifecycle[] = [
   { title: 'ConfigMap should run through a ConfigMap lifecycle', group: '/api/v1', resource: 'configmaps', object: { data: { valueName: 'value' } } },
@@ -43,7 +43,7 @@ const lifecycles: readonly Lifecycle[] = [
   {
     title: 'Services should complete a service status lifecycle', group: '/api/v1', resource: 'services',
     object: { spec: { type: 'LoadBalancer', loadBalancerClass: 'example.com/internal-vip', ports: [{ name: 'http', protocol: 'TCP', port: 80, targetPort: 80 }] } },
-    status: [balanced('203.0.113.1'), conditions('StatusUpdate')],
+    status: [balanced('203.0.113.1', { ipMode: 'VIP' }), conditions('StatusUpdate')],
   },
   {
     title: 'PersistentVolumes CSI Conformance should apply changes to a pv/pvc status: volume', group: '/api/v1', resource: 'persistentvolumes', isCluster: true,
