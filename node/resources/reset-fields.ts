@@ -11,6 +11,7 @@ const [nothing, status, spec] = [{}, { 'f:status': {} }, { 'f:spec': {} }]
 
 /** As FieldsV1: whole trees that writes through this door do not own. */
 export function resetFields({ group, resource = '', form, subresources = [] }: Doors, subresource: string): JsonObject {
+  if (subresource === 'resize' || subresource === 'ephemeralcontainers') return nothing
   if (subresource === 'approval') return { ...spec, 'f:status': { 'f:certificate': {} } }
   // A request for a certificate cannot be changed at all.
   if (resource === 'certificatesigningrequests' && form === undefined) return subresource === '' ? { ...spec, ...status } : { ...spec, 'f:status': { 'f:conditions': {} } }

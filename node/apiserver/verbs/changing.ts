@@ -108,18 +108,16 @@ async function attemptChange(rest: Rest, call: Call, change: Change, stored: Sto
   const wanted = withOwnersOnce(checkPreconditions(change, made.object, old, stored), warnings)
   const context = strategyContext(rest, 'update', subresource)
   const defaulted = completed(definition, placeInNamespace(wanted, definition, namespace), old)
-  const claim = (object: JsonObject): JsonObject => (made.claimed === true ? object : claimFields(definition, old, object, options, subresource, context.nowMs))
-  // A writer owns what they sent, and not what admission and the kind add. Of what is sent to `resize`, the kind takes only a part.
-  const isClaimedLate = subresource === 'resize'
+  // A writer owns what they sent, and not what admission and the kind add.
+  const claimed = made.claimed === true ? defaulted : claimFields(definition, old, defaulted, options, subresource, context.nowMs)
   const world = admissionWorld(rest)
   const request = (object: JsonObject): AdmissionRequest => ({
     operation: 'update', definition, subresource, namespace, name, user: call.user, object, old, dryRun: options.dryRun, warn: (text) => void warnings.push(text),
   })
-  const mutated = await mutate(request(isClaimedLate ? defaulted : claim(defaulted)), world)
+  const mutated = await mutate(request(claimed), world)
   const prepared = definition.prepare(withMetadata(mutated, { resourceVersion: undefined }), old, context)
-  const claimed = isClaimedLate ? claim(prepared) : prepared
-  warnings.push(...await checkFaults(rest, call, { definition, object: claimed, old, context }))
-  const object = allocate(rest, definition, claimed, old)
+  warnings.push(...await checkFaults(rest, call, { definition, object: prepared, old, context }))
+  const object = allocate(rest, definition, prepared, old)
   warnings.push(...definition.warnings?.(object, old, context) ?? [])
   await judge(request(withMetadata(object, { resourceVersion: String(stored.revision) })), world)
   const unwritten = (answer: Answer): Attempt => ({ kind: 'unwritten', answer, isDryRun: options.dryRun })

@@ -27,7 +27,7 @@ export function applyConfiguration(live: JsonObject | undefined, configuration: 
   if (metadataOf(configuration).managedFields !== undefined) return badPatch('metadata.managedFields must be nil')
   const { shape } = facts.form
   const wrong = typeErrors(configuration, shape)
-  if (wrong.length > 0) return failedPatch(`failed to create typed patch object (${identity(configuration)}): ${wrong.length === 1 ? wrong[0] ?? '' : `errors:\n${wrong.map((text) => `  ${text}\n`).join('')}`}`)
+  if (wrong.length > 0) return failedPatch(`failed to create typed patch object (${identity(configuration)}): ${wrong.length === 1 ? wrong[0] ?? '' : ['errors:', ...wrong].join('\n  ')}`)
   const entries = live === undefined ? [] : adopt(live, facts)
   const previous = entries.find((entry) => isSameManager(entry, facts.manager))
   const others = entries.filter((entry) => entry !== previous)

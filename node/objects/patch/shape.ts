@@ -58,7 +58,7 @@ function shapeOfType(type: FieldType, field: FieldFacts | undefined): Shape {
       const definition = definitionOfType(type)
       if (definition === undefined) return untyped
       if (definition.scalar !== undefined) return { kind: 'scalar', scalar: definition.scalar }
-      return definition.fields.size === 0 ? untyped : structOf(definition, (field?.mapType ?? definition.mapType) === 'atomic')
+      return definition.fields.size === 0 ? untyped : structOf(definition, (field?.mapType || definition.mapType) === 'atomic')
     }
   }
 }
