@@ -31,7 +31,7 @@ const newer: readonly Omit<KnownDifference, 'because'>[] = [
 const meant: readonly Omit<KnownDifference, 'because'>[] = [
   {
     reason: "The refusal of a change to a Job's template names the fields that changed, and does not print the template as a Go struct.",
-    id: /^Job\//, sorts: ['cause'], where: /^spec\.template$/, real: /field is immutable$/, ours: /"changed: .*field is immutable$/,
+    id: /\bJob[/:]/, sorts: ['cause'], where: /^spec\.template$/, real: /field is immutable$/, ours: /"changed: .*field is immutable$/,
   },
   {
     reason: 'A field of a feature that is off is dropped with a warning, also from a status, and what held it stays.',
@@ -96,7 +96,7 @@ const meant: readonly Omit<KnownDifference, 'because'>[] = [
   },
   {
     reason: 'A Job whose name cannot be a label is told so for its own labels too, which are those of its template.',
-    id: /^Job\//, sorts: ['cause'], where: /^metadata\.labels$/, real: /^$/,
+    id: /\bJob[/:]/, sorts: ['cause'], where: /^metadata\.labels$/, real: /^$/,
   },
   {
     reason: 'A Job that gives up its manual selector is told of all four labels that it lacks.',
