@@ -5,6 +5,7 @@ import { request as httpRequest } from 'node:http'
 import type { IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { connect } from 'node:net'
+import { newestRelease } from '../../base/releases.ts'
 import type { Container, GRPCAction, HTTPGetAction } from '../../objects/generated/core-v1.ts'
 import { probeBodyBytes } from '../limits.ts'
 
@@ -58,7 +59,7 @@ function drain(answer: IncomingMessage): void {
 /** GET; 200 to 399 is success, after redirects on the same host. Certificates are not checked, as Kubernetes says of probes. `unwanted` ends it early. */
 export async function httpAttempt(action: HTTPGetAction, port: number, address: string, timeoutMs: number, unwanted = new AbortController().signal): Promise<AttemptResult> {
   const host = action.host === undefined || action.host === '' ? address : action.host
-  const headers: { [name: string]: string } = { 'User-Agent': 'kube-probe/1.32', Accept: '*/*', Connection: 'close' }
+  const headers: { [name: string]: string } = { 'User-Agent': `kube-probe/${newestRelease}`, Accept: '*/*', Connection: 'close' }
   for (const { name, value } of action.httpHeaders ?? []) headers[name] = value
   const text = `${action.scheme === 'HTTPS' ? 'https' : 'http'}://${host.includes(':') ? `[${host}]` : host}:${port}${action.path?.startsWith('/') === true ? action.path : `/${action.path ?? ''}`}`
   try {

@@ -47,7 +47,7 @@ describe('kubelet / probes / attempts', () => {
   })
   it('says who it is and sends the probe\'s headers', async () => {
     await get('path')
-    deepEqual([seen['user-agent'], seen['x-test'], seen['url']], ['kube-probe/1.32', 'yes', '/path'])
+    deepEqual([seen['user-agent'], seen['x-test'], seen['url']], ['kube-probe/1.36', 'yes', '/path'])
   })
   it('gives up in time', async () => match((await get('/slow', 50)).message, /deadline exceeded/))
   it('opens connections', async () => {
