@@ -18,7 +18,7 @@ export interface Request {
 
 export interface Answer {
   readonly code: number
-  /** What is not one JSON object stands in `text`. */
+  /** What is no JSON stands in `text`. */
   readonly body: JsonObject
   readonly warnings: readonly string[]
 }
@@ -54,7 +54,7 @@ export class Server {
     const said = await text(answer)
     return {
       code: answer.statusCode ?? 0,
-      body: said.startsWith('{') && !path.includes('watch=true') ? JSON.parse(said) : { text: said },
+      body: said.startsWith('{') ? JSON.parse(said) : { text: said },
       warnings: (answer.headersDistinct['warning'] ?? []).map(warningOf),
     }
   }

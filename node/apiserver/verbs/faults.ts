@@ -28,7 +28,9 @@ export async function checkFaults(rest: Rest, call: Call, written: Written): Pro
   if (found.length === 0) return []
   // A full list is cut off, and a new fault might be among those that are left out.
   const fresh = found.length >= findingsMost ? found : await freshFaults(rest, call, written, found)
-  if (fresh.length > 0) throw invalid(definition, metadataText(object, 'name'), fresh)
+  // Kubernetes names the older form of an Event, in which it checks both.
+  const named = definition.group === 'events.k8s.io' ? { group: '', kind: definition.kind } : definition
+  if (fresh.length > 0) throw invalid(named, metadataText(object, 'name'), fresh)
   const warnings = found.map(({ field, detail }) => `${field}: ${detail} (kept as it was stored; a new object would be refused)`)
   call.wasStored?.(warnings)
   return warnings

@@ -127,7 +127,7 @@ class Watcher {
       if (!this.#matches(stored)) continue
       yield { kind: 'object', type: 'ADDED', bytes: stored.value, revision: stored.revision }
     }
-    if (this.#options.sendInitialEvents === true && this.#options.bookmarks) yield { kind: 'bookmark', revision, initialEnd: true }
+    if (this.#options.bookmarks) yield { kind: 'bookmark', revision, initialEnd: true }
   }
 
   /** A watch of a custom resource ends with its definition, so that its client learns that there is nothing more to come. */

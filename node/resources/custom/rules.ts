@@ -201,8 +201,7 @@ function ask(errors: FieldErrors, { rule, expression, usesOld, message }: ReadRu
   if (usesOld && before === undefined && !rule.hasOptionalOldSelf) return
   if (!usesOld && before !== undefined && isEqual(value, before)) return
   const place = (path + rule.fieldPath).replace(/^\./, '')
-  const type = schema.type ?? ''
-  const shown = typeof value === 'object' ? type : value
+  const shown = schema.type ?? 'object'
   const evaluate = (asked: Compiled): Value => {
     const self = celValue(value, schema)
     const previous = before === undefined ? undefined : celValue(before, schema)
@@ -218,7 +217,7 @@ function ask(errors: FieldErrors, { rule, expression, usesOld, message }: ReadRu
   } catch (error) {
     if (!(error instanceof CelError)) throw error
     const isSpent = error instanceof CostExceeded && budget.left < 0
-    errors.invalid(place, type, isSpent
+    errors.invalid(place, shown, isSpent
       ? 'validation failed due to running out of cost budget, no further validation rules will be run'
       : error instanceof CostExceeded
         ? `'${error.message}': no further validation rules will be run due to call cost exceeds limit for rule: ${rule.rule}`
@@ -239,7 +238,7 @@ function said(message: Compiled | undefined, evaluate: (asked: Compiled) => Valu
   }
 }
 
-function refuse(errors: FieldErrors, reason: string, path: string, shown: Json, message: string): void {
+function refuse(errors: FieldErrors, reason: string, path: string, shown: string, message: string): void {
   switch (reason) {
     case 'FieldValueForbidden': return errors.forbidden(path, message)
     case 'FieldValueRequired': return errors.required(path, message)

@@ -9,10 +9,8 @@ import type { RecordedRequest, RecordedUsers, Recording } from '../../support/ap
 /** Recorded answers that ours differ from, each with the reason. */
 const gaps: { readonly [id: string]: string } = {
   'FROB /api/v1/namespaces/errs/configmaps': 'the HTTP parser refuses methods that it does not know',
-  'GET /api/v1/namespaces/errs/bindings': 'the old form of pods/binding is not served',
   'list resourceVersion=1&resourceVersionMatch=Exact': 'history still reaches back to the first version here',
   'scale not a number': 'names the field instead of quoting the whole Scale',
-  'ephemeral bad target': 'the same mistakes in another order',
   'service proxy no endpoints': 'the Service of the recording was not there',
   'service proxy bad port': 'the Service of the recording was not there',
   'sar with name': 'a name on a review is ignored',

@@ -52,6 +52,23 @@ describe('apiserver / watching', () => {
     deepStrictEqual(seen[2]?.object.metadata.annotations, { 'k8s.io/initial-events-end': 'true' })
   })
 
+  it('and so they do in each form in which clients stream a list', async () => {
+    const metadata = 'as=PartialObjectMetadata;g=meta.k8s.io;v=v1'
+    const list = 'sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true'
+    const asked = [
+      [list, table, 'Table'],
+      [`${list}&includeObject=None`, table, 'Table'],
+      [list, `application/vnd.kubernetes.protobuf;${metadata},application/json;${metadata}`, 'PartialObjectMetadata'],
+      [`${list}&resourceVersion=1`, 'application/vnd.kubernetes.protobuf,application/json', 'ConfigMap'],
+      ['allowWatchBookmarks=true', 'application/json', 'ConfigMap'],
+    ] as const
+    await Promise.all(asked.map(async ([query, accept, kind]) => {
+      const seen = await lines(query, accept)
+      const shown = seen.map(({ type, object }) => [type, object.kind, JSON.stringify(object).includes('"k8s.io/initial-events-end":"true"')])
+      deepStrictEqual(shown, [['ADDED', kind, false], ['ADDED', kind, false], ['BOOKMARK', kind, true]], `${query} ${accept}`)
+    }))
+  })
+
   it('a Table names its columns in the first event only', async () => {
     const seen = await lines('', table)
     strictEqual(seen[0]?.object.kind, 'Table')

@@ -44,7 +44,7 @@ describe('resources / custom / rules', () => {
   for (const [rule, schema, good, bad] of accepted) {
     it(rule, () => {
       deepEqual(ask(schema, rule, good), [])
-      deepEqual(ask(schema, rule, bad), [`spec: Invalid value: ${JSON.stringify(typeof bad === 'object' ? schema.type : bad)}: failed rule: ${rule}`])
+      deepEqual(ask(schema, rule, bad), [`spec: Invalid value: "${schema.type ?? 'object'}": failed rule: ${rule}`])
     })
   }
 
