@@ -127,7 +127,8 @@ class Watcher {
       if (!this.#matches(stored)) continue
       yield { kind: 'object', type: 'ADDED', bytes: stored.value, revision: stored.revision }
     }
-    if (this.#options.bookmarks) yield { kind: 'bookmark', revision, initialEnd: true }
+    const isEndMarked = this.#options.sendInitialEvents === true ? this.#options.bookmarks : this.#bookmarks === 'regular'
+    if (isEndMarked) yield { kind: 'bookmark', revision, initialEnd: true }
   }
 
   /** A watch of a custom resource ends with its definition, so that its client learns that there is nothing more to come. */

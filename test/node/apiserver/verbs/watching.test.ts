@@ -94,7 +94,7 @@ describe('apiserver / watching', () => {
     const agreed = new SingleAgreed(clock)
     const storage = new Storage({ store: agreed.store, agreed, clock })
     const ended = new AbortController()
-    const answer = watchObjects(restOver(storage, clock), callOf('allowWatchBookmarks=true&resourceVersion=0', ended.signal), configMaps, 'default')
+    const answer = watchObjects(restOver(storage, clock), callOf('sendInitialEvents=false&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true&resourceVersion=0', ended.signal), configMaps, 'default')
     ok(answer.kind === 'watch')
     const iterator = answer.frames[Symbol.asyncIterator]()
     const next = iterator.next()
