@@ -146,7 +146,7 @@ class NodeKubelet implements Kubelet {
     const node = (): Node | undefined => this.#node.cache.get(options.nodeName)
     this.#csi = new CsiStorage({
       ...deps, client: this.#client, recorder: this.#recorder, tokens: this.#tokens, node,
-      wake: (uid) => this.#workers.get(uid)?.retryNow(),
+      wake: (uid) => this.#workers.get(uid)?.retryNow(), refuse: (uid, refusal) => this.#workers.get(uid)?.refuse(refusal),
     }, options)
     this.#rooms = new VolumeRooms(deps.clock)
     const podsDirectory = join(options.dataDirectory, 'pods')

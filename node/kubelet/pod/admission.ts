@@ -23,9 +23,6 @@ export interface Place {
   readonly isServed?: (resource: string) => boolean
 }
 
-/** Safe since Kubernetes 1.32; the Pod Security Standards do not have them yet. */
-const newSafeSysctls = ['net.ipv4.tcp_rmem', 'net.ipv4.tcp_wmem']
-
 /** Why the node does not take the Pod; undefined if it does. */
 export function refusalOf(pod: Pod, place: Place): Refusal | undefined {
   return forbiddenSysctl(pod, place) ?? foreignSystem(pod) ?? shortage(pod, place) ?? misplaced(pod, place)
@@ -33,7 +30,7 @@ export function refusalOf(pod: Pod, place: Place): Refusal | undefined {
 
 function forbiddenSysctl(pod: Pod, { unsafeSysctls }: Place): Refusal | undefined {
   const { securityContext, hostNetwork, hostIPC } = specOf(pod)
-  const allowed = [...safeSysctls, ...newSafeSysctls, ...unsafeSysctls.map(sysctlName)]
+  const allowed = [...safeSysctls, ...unsafeSysctls.map(sysctlName)]
   for (const { name: given } of securityContext?.sysctls ?? []) {
     const name = sysctlName(given)
     const refused = (why: string): Refusal => ({ reason: 'SysctlForbidden', message: `forbidden sysctl: ${JSON.stringify(name)} ${why}` })

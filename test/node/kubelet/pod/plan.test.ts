@@ -23,6 +23,10 @@ const healthy = { started: true, ready: true, failure: undefined }
 
 describe('kubelet / pod / plan / sandbox', () => {
   it('comes first', () => deepEqual(brief(makeView()), ['sandbox 0']))
+  it('is ended if its Pod is refused after all', () => {
+    const view = makeView({ sandboxes, refused: { reason: 'VolumeAttachmentLimitExceeded', message: 'no room' } })
+    deepEqual([brief(view), planPod(view).end?.reason], [['end the Pod'], 'VolumeAttachmentLimitExceeded'])
+  })
   it('is replaced when it is down, after the old one gave its address back', () => {
     deepEqual(brief(makeView({ sandboxes: [makeSandbox({ ready: false, attempt: 2 })], addresses: [] })), ['stop s0', 'sandbox 3'])
   })
