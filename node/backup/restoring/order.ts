@@ -24,7 +24,10 @@ const early = [
   'networking.k8s.io/servicecidrs', 'core/namespaces', 'apiextensions.k8s.io/customresourcedefinitions',
   'core/persistentvolumeclaims', 'core/persistentvolumes', 'core/secrets', 'core/configmaps', 'core/serviceaccounts',
 ]
-const late = ['core/pods', 'core/resourcequotas', 'apiregistration.k8s.io/apiservices', 'admissionregistration.k8s.io/mutatingwebhookconfigurations', 'admissionregistration.k8s.io/validatingwebhookconfigurations']
+const late = [
+  'core/pods', 'core/resourcequotas', 'apiregistration.k8s.io/apiservices', 'admissionregistration.k8s.io/mutatingadmissionpolicybindings',
+  'admissionregistration.k8s.io/mutatingwebhookconfigurations', 'admissionregistration.k8s.io/validatingwebhookconfigurations',
+]
 
 const rankOf = ({ resource }: Place): number => {
   const at = early.indexOf(resource)

@@ -42,6 +42,7 @@ const last = [
   '/Pod', 'apps/Deployment', 'apps/ReplicaSet', 'apps/ControllerRevision', 'apps/StatefulSet', 'apps/DaemonSet', '/ReplicationController', 'batch/Job', 'batch/CronJob',
   'policy/PodDisruptionBudget', 'autoscaling/HorizontalPodAutoscaler', '/ResourceQuota', 'apiregistration.k8s.io/APIService',
   'admissionregistration.k8s.io/ValidatingAdmissionPolicy', 'admissionregistration.k8s.io/ValidatingAdmissionPolicyBinding',
+  'admissionregistration.k8s.io/MutatingAdmissionPolicy', 'admissionregistration.k8s.io/MutatingAdmissionPolicyBinding',
   'admissionregistration.k8s.io/MutatingWebhookConfiguration', 'admissionregistration.k8s.io/ValidatingWebhookConfiguration',
 ]
 
@@ -77,10 +78,10 @@ export function inOrder(objects: readonly JsonObject[]): readonly JsonObject[] {
 /** What the cluster makes and removes by itself. */
 const ofCluster = new Set([
   '/Event', 'events.k8s.io/Event', '/Endpoints', 'discovery.k8s.io/EndpointSlice', 'coordination.k8s.io/Lease', '/Node', 'storage.k8s.io/VolumeAttachment', 'storage.k8s.io/CSINode',
-  'certificates.k8s.io/CertificateSigningRequest', 'resource.k8s.io/ResourceSlice',
+  'certificates.k8s.io/CertificateSigningRequest', 'resource.k8s.io/ResourceSlice', 'networking.k8s.io/IPAddress',
 ])
 /** What somebody who manages it makes again, and differently. */
-const ofManagers = new Set(['/Pod', 'batch/Job'])
+const ofManagers = new Set(['/Pod', 'batch/Job', 'resource.k8s.io/ResourceClaim'])
 
 const hasEnded = (object: JsonObject): boolean => ['Succeeded', 'Failed'].includes(stringIn(object, 'status', 'phase'))
   || objectsIn(object, 'status', 'conditions').some((one) => ['Complete', 'Failed'].includes(stringIn(one, 'type')) && stringIn(one, 'status') === 'True')

@@ -23,14 +23,14 @@ export interface JournalEntry {
 /** Kinds whose objects the cluster makes and renews by itself. */
 const routine = [
   'core/events', 'events.k8s.io/events', 'core/endpoints', 'discovery.k8s.io/endpointslices', 'coordination.k8s.io/leases', 'storage.k8s.io/volumeattachments', 'storage.k8s.io/csinodes',
-  'certificates.k8s.io/certificatesigningrequests', 'resource.k8s.io/resourceslices',
+  'certificates.k8s.io/certificatesigningrequests', 'resource.k8s.io/resourceslices', 'networking.k8s.io/ipaddresses',
 ].map((kind) => `${objectPrefix}${kind}/`)
 
 /** Whether a key is of an object whose changes people may want back. */
 export const isJournaled = (key: string): boolean => key.startsWith(objectPrefix) && !routine.some((prefix) => key.startsWith(prefix))
 
-/** Pods and Jobs go with the times; whoever manages them makes others. */
-const managed = [`${objectPrefix}core/pods/`, `${objectPrefix}batch/jobs/`]
+/** Pods, their claims of devices and Jobs go with the times; whoever manages them makes others. */
+const managed = [`${objectPrefix}core/pods/`, `${objectPrefix}resource.k8s.io/resourceclaims/`, `${objectPrefix}batch/jobs/`]
 const controlled = Buffer.from('"controller":true')
 
 /** Whether an object begins to go, or goes. */

@@ -36,6 +36,15 @@ describe('objects / returning / plan', () => {
     deepEqual(left.map(({ object, why }) => [nameOf(object), why !== undefined]), [['kube-root-ca.crt', false], ['web-1-x', false], ['once', true], ['migrate', true]])
   })
 
+  it('brings claims of devices before Pods and policies after them, and neither addresses nor the claims that Pods had for themselves', () => {
+    const devices = 'resource.k8s.io/v1'
+    const gone = [
+      thing('admissionregistration.k8s.io/v1', 'MutatingAdmissionPolicyBinding', 'b'), thing('v1', 'Pod', 'p'), thing(devices, 'ResourceClaim', 'shared'),
+      thing(devices, 'ResourceClaim', 'p-gpu', ownedBy('p')), thing('networking.k8s.io/v1', 'IPAddress', '10.96.0.7'),
+    ]
+    deepEqual(names(planReturn(gone, nothing)), ['ResourceClaim/shared', 'Pod/p', 'MutatingAdmissionPolicyBinding/b'])
+  })
+
   it('takes the uids of the old object out of Jobs and tokens', () => {
     const labels = { 'controller-uid': 'u', 'batch.kubernetes.io/job-name': 'run', app: 'x' }
     const job = thing('batch/v1', 'Job', 'run', { metadata: { labels }, spec: { selector: { matchLabels: { 'controller-uid': 'u' } }, template: { metadata: { labels }, spec: {} } } })
