@@ -4,10 +4,13 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { httpTransport, type HttpTransportOptions } from '../../../node/client/http-transport.ts'
 import { condaProgram } from '../../support/conda.ts'
-import { gateFlags, startRealServer } from '../real-server.ts'
+import { gates, startRealServer } from '../real-server.ts'
 import { Side } from './side.ts'
 
 const loopFlags = ['--kubeconfig', 'kubeconfig', '--secure-port', '0', '--leader-elect=false', '--kube-api-qps', '500', '--kube-api-burst', '500']
+
+// With the gates of devices the scheduler would wait for kinds that the server does not serve.
+const gateFlags = ['--feature-gates', gates.filter((gate) => !gate.startsWith('DRA')).map((gate) => `${gate}=true`).join(',')]
 
 const controllerFlags = [
   // The Nodes of the stories send no heartbeats.
