@@ -1,6 +1,7 @@
 // The one list of what Shoal answers otherwise than the real server of 1.34, on purpose or because it speaks 1.36. An entry is as
 // narrow as it can be; one that matches nothing in a whole run fails that run.
 import type { Difference, DifferenceSort } from './differences.ts'
+import { knownOfPods } from './known-of-pods.ts'
 
 /** Matches a difference if all of its patterns do. */
 export interface KnownDifference {
@@ -124,6 +125,7 @@ export const knownDifferences: readonly KnownDifference[] = [
     because: 'newer', reason: 'A Job that is suspended loses its start time.',
     inStories: true, id: /^job-suspend/, where: /^Job .*: status\.startTime/,
   },
+  ...knownOfPods,
 ]
 
 /** The entry that explains a difference in the case or story with this id. */
