@@ -149,7 +149,7 @@ function unsetValue({ zero, type }: FieldFacts): Json | undefined {
 function isOmitted(value: Json, field: FieldFacts): boolean {
   // An empty list of managers is a request to forget them.
   if (field.name === 'managedFields') return false
-  if (Array.isArray(value)) return value.length === 0
+  if (Array.isArray(value)) return value.length === 0 && field.type.kind === 'array'
   if (field.zero === 'written') return false
   if (field.type.kind === 'map') return isObject(value) && Object.keys(value).length === 0
   return field.zero === 'omitted' && (value === '' || value === 0 || value === false)
@@ -174,7 +174,7 @@ function decodeValue(value: Json, known: Json | undefined, type: FieldType, plac
     case 'object': {
       const definition = knownDefinition(type.definition)
       if (definition.scalar !== undefined) return decodeScalar(value, definition.scalar, place, findings)
-      if (definition.fields.size === 0) return isObject(value) ? value : value
+      if (definition.fields.size === 0) return value
       return isObject(value) ? decodeStruct(value, known, definition, place, findings) : mismatch(value, type, place, findings)
     }
   }

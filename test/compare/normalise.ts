@@ -15,6 +15,7 @@ const replacements: readonly (readonly [RegExp, string])[] = [
   [/\bfd00:10:96::[0-9a-f]*(?![0-9a-f/])/g, '<cluster-ipv6>'],
   [/"(nodePort|healthCheckNodePort)":3[0-2]\d{3}\b/g, '"$1":"<node-port>"'],
   [/\b0xc[0-9a-f]{9}\b/g, '<address>'],
+  [/ResourceVersion in record \(\d+\)/g, 'ResourceVersion in record (<version>)'],
   [/"token":"eyJ[^"]+"/g, '"token":"<token>"'],
   [/JTI=[^"]+/g, 'JTI=<uid>'],
   [/X509SHA256=[0-9a-f]+/g, 'X509SHA256=<hash>'],

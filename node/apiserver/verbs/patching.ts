@@ -13,7 +13,7 @@ import { changeObject } from './changing.ts'
 import { createDecoded } from './creating.ts'
 import { metadataText, withMetadata } from '../rest.ts'
 import type { Rest } from '../rest.ts'
-import { badRequest, failure, invalid, unsupportedMediaType } from '../status.ts'
+import { badRequest, conflict, failure, invalid, unsupportedMediaType } from '../status.ts'
 import { checkName } from './updating.ts'
 import { readWriteOptions } from './write-options.ts'
 import type { WriteOptions } from './write-options.ts'
@@ -37,6 +37,8 @@ export async function patchObject(
     mayCreate()
     const { object, warnings } = await patchValue(patch, undefined, definition, options, rest.clock.wallMs(), '')
     checkName(object, name)
+    const uid = metadataText(object, 'uid')
+    if (uid !== '') throw conflict(definition, name, `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`)
     return createDecoded(rest, call, definition, namespace, object, options, warnings, true)
   }
   return changeObject(rest, call, {

@@ -18,7 +18,7 @@ import { readObject } from '../bodies/body.ts'
 import type { BodyKind } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
 import { type Rest, withMetadata } from '../rest.ts'
-import { badRequest, invalid } from '../status.ts'
+import { badRequest, invalid, withWarnings } from '../status.ts'
 import { placeInNamespace } from './creating.ts'
 import { claimFields } from './field-managers.ts'
 import { readWriteOptions } from './write-options.ts'
@@ -63,7 +63,11 @@ export async function createReview(deps: ReviewDeps, call: Call, kind: Review, n
   const { object, warnings } = await readObject(call.body, kind, options.fieldValidation)
   const wiped = withMetadata(placeInNamespace(object, kind, namespace), { uid: undefined, creationTimestamp: undefined, deletionTimestamp: undefined, deletionGracePeriodSeconds: undefined })
   const claimed = claimFields(kind, undefined, wiped, options, '', deps.rest.clock.wallMs())
-  return { kind: 'value', code: 201, value: await kind.answer(deps, call, claimed, namespace), warnings }
+  try {
+    return { kind: 'value', code: 201, value: await kind.answer(deps, call, claimed, namespace), warnings }
+  } catch (error) {
+    throw withWarnings(error, warnings)
+  }
 }
 
 function withStatus(object: JsonObject, status: JsonObject): JsonObject {

@@ -55,7 +55,7 @@ export function accessReviewErrors(review: Review, namespace: string): readonly 
   const isLocal = namespace !== ''
   validateSpec(errors, review)
   const stated = withFields(metadataOf(review), { managedFields: undefined, namespace: undefined })
-  if (Object.values(stated).some((value) => value !== null)) errors.invalid('metadata', metadataOf(review), isLocal ? 'must be empty except for namespace' : 'must be empty')
+  if (Object.values(stated).some((value) => value !== null)) errors.invalidUnshown('metadata', isLocal ? 'must be empty except for namespace' : 'must be empty')
   if (!isLocal) return errors.list()
   const asked = stringIn(review, 'spec', 'resourceAttributes', 'namespace')
   if (has(review, 'spec', 'resourceAttributes') && asked !== namespace) errors.invalid('spec.resourceAttributes.namespace', asked, 'must match metadata.namespace')

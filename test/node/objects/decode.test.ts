@@ -58,4 +58,16 @@ describe('objects / decode', () => {
     const decoded = decodeTyped({ spec: { hostNetwork: 1, containers: [{ resources: { limits: { cpu: 'x' } } }] } }, pod)
     assert.ok(!decoded.ok && decoded.message.startsWith('quantities must match'))
   })
+
+  it('keeps an empty list where any JSON may stand, as in the default of a schema', () => {
+    const schema = 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps'
+    assert.deepEqual(decode({ default: [], required: [] }, schema).object, { default: [] })
+  })
+
+  it('keeps a number within the 64 bits that clients read', () => {
+    const revision = 'io.k8s.api.apps.v1.ControllerRevision'
+    const largest = JSON.stringify(decode(JSON.parse('{"revision":9223372036854775807}'), revision).object['revision'])
+    assert.ok(BigInt(largest) < 2n ** 63n)
+    assert.equal(decodeTyped({ revision: 1e19 }, revision).ok, false)
+  })
 })
