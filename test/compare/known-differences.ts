@@ -1,7 +1,6 @@
 // The one list of what Shoal answers otherwise than the real server of 1.34, on purpose or because it speaks 1.36. An entry is as
 // narrow as it can be; one that matches nothing in a whole run fails that run.
 import type { Difference, DifferenceSort } from './differences.ts'
-import { knownOfPods } from './known-of-pods.ts'
 
 /** Matches a difference if all of its patterns do. */
 export interface KnownDifference {
@@ -18,10 +17,12 @@ export interface KnownDifference {
   readonly where?: RegExp
   readonly real?: RegExp
   readonly ours?: RegExp
+  /** Both sides must be the same after this. */
+  readonly alike?: (text: string) => string
 }
 
-/** The list. */
-export const knownDifferences: readonly KnownDifference[] = [
+/** Of all kinds, and of those that have few entries. */
+const ofWrites: readonly KnownDifference[] = [
   {
     because: 'meant',
     reason: 'A patch that leaves no object of the kind is refused with what is wrong, and without a copy of the whole object.',
@@ -53,11 +54,13 @@ export const knownDifferences: readonly KnownDifference[] = [
     id: /^strategic-ingress/, ours: /shoal\.dev\/hosts-since/,
   },
   {
-    because: 'meant', reason: 'Of the syntax errors of an expression Shoal names the first; the real parser goes on, and names those that follow from it.',
+    because: 'meant',
+    reason: 'Of the syntax errors of an expression Shoal names the first; the real parser goes on, and names those that follow from it.',
     sorts: ['cause'], real: /Syntax error.*\\nERROR: .*Syntax error/, ours: /Syntax error/,
   },
   {
-    because: 'newer', reason: "1.34 names the namespace of a webhook's Service if its name is missing, and the other way round.",
+    because: 'newer',
+    reason: "1.34 names the namespace of a webhook's Service if its name is missing, and the other way round.",
     id: /clientConfig\.service\.name(space)? = /, sorts: ['cause'], where: /clientConfig\.service\.name(space)?$/,
   },
   {
@@ -72,11 +75,6 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     because: 'meant',
-    reason: 'A text of the wrong type is said to want a `string`, where Kubernetes names its own type for that text.',
-    sorts: ['message', 'cause'], real: /cannot unmarshal .* of type (\[\]|map\[[\w.]+\])?\w+\.[\w.]+$/s, ours: /cannot unmarshal .* of type (\[\]|map\[string\].*)?(string|resource\.Quantity)$/s,
-  },
-  {
-    because: 'meant',
     reason: 'The refusal of a change to a fixed spec has no line-by-line difference of Go structs at its end.',
     sorts: ['cause'], real: /^Forbidden: .*(may not|immutable).*\n@@ /, ours: /^Forbidden: .*(may not|immutable)/,
   },
@@ -86,54 +84,262 @@ export const knownDifferences: readonly KnownDifference[] = [
     id: / metadata\.uid = |uid/, sorts: ['code'], real: /^422 .*metadata\.uid: .*field is immutable/, ours: /^409 .*UID in precondition/,
   },
   {
-    because: 'meant', reason: "The scheduler names the taint that keeps a Pod off, and `shoal why` makes a toleration of it.",
+    because: 'meant',
+    reason: 'A text of the wrong type is said to want a `string`, where Kubernetes names its own type for that text.',
+    sorts: ['message'], real: /cannot unmarshal/, alike: (text) => text.replaceAll(/(?<=of type \S*?)\b(?!resource\.)\w+\.\w+/g, 'string'),
+  },
+  {
+    because: 'meant',
+    reason: 'An empty list or map is the same as none: a refusal shows it as `null`.',
+    sorts: ['cause', 'object'], alike: (text) => text.replaceAll(/\[\]|\{\}/g, 'null'),
+  },
+  {
+    because: 'meant',
+    reason: 'An empty list is the same as none: nobody owns it.',
+    id: / = (empty|absent)$|^(csinode|endpointslice-bare)$/, where: /^metadata\.managedFields/, real: /^\{\}$|"f:(drivers|currentMetrics|devices|endpoints)":\{\}/, ours: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: 'An object with an item that lacks its key keeps its managers. Kubernetes drops them all.',
+    sorts: ['object'], where: /^metadata\.managedFields$/, real: /^$/, id: /secrets|imagePullSecrets|conditions|\[null\]$/,
+  },
+  {
+    because: 'meant',
+    reason: 'The faults of an applied configuration come in its order; in Kubernetes, in any.',
+    sorts: ['message'], real: /^failed to create typed patch object/, alike: (text) => text.split('\n').toSorted().join(),
+  },
+  {
+    because: 'meant',
+    reason: 'An applied value that cannot be read is a bad request (400), and no error of the server (500) or a number that wraps around.',
+    id: / apply/, sorts: ['code'], real: /^500 failed to convert new object|-2147483648/, ours: /^400 /,
+  },
+  {
+    because: 'meant',
+    reason: 'An apply cannot create an object that is being deleted.',
+    id: / apply-new metadata\.deletion/, where: /^metadata\.deletion(Timestamp|GracePeriodSeconds)$/,
+  },
+  {
+    because: 'meant',
+    reason: 'A conflict of uids names the key of the object by its resource; some have other keys in etcd.',
+    sorts: ['message'], real: /UID in precondition/, alike: (text) => text.replace(/^.*(?=Precondition failed)/, ''),
+  },
+  {
+    because: 'meant',
+    reason: 'An apply to a scale meets the owner of the replicas under the name `before-first-apply`.',
+    id: /^Scale.* apply\/scale|^apply.*scale/, sorts: ['cause'], ours: /before-first-apply/,
+  },
+  {
+    because: 'meant',
+    reason: 'A review with metadata is refused without a copy of that.',
+    id: /Review/, sorts: ['cause'], where: /^metadata$/, alike: (text) => text.replace(/\{.*\}: /, ''),
+  },
+  {
+    because: 'meant',
+    reason: 'The status of a TokenReview is never the one that was sent, and a token with a space in front is wrong, not anonymous.',
+    id: /^TokenReview\/ create (status|spec\.token = " a")/, where: /^status/,
+  },
+  {
+    because: 'meant',
+    reason: 'A label selector in an access review is not read, since no rule weighs it.',
+    id: /Review.*labelSelector/, where: /^status\.evaluationError$/,
+  },
+  {
+    because: 'meant',
+    reason: 'Tokens are for the audience that kubeadm sets, and last a year at most.',
+    id: /^TokenRequest\/.* spec(\.audiences.*|\.expirationSeconds)? = /, sorts: ['object', 'warning'], ours: /cluster\.local|31536000/,
+  },
+  {
+    because: 'newer',
+    reason: 'The formats `k8s-short-name` and `k8s-long-name` are checked.',
+    id: /^Widget.* spec\.(short|long)Name = /, sorts: ['refused', 'cause'],
+  },
+]
+
+/** Of Pods and the kinds that make them. */
+const ofPods: readonly KnownDifference[] = [
+  {
+    because: 'newer',
+    reason: 'A restart rule may restart all containers.',
+    sorts: ['cause'], where: /restartPolicyRules\[\d+\]\.action$/, ours: /"RestartAllContainers"$/,
+  },
+  {
+    because: 'newer',
+    reason: 'The restart rules of all init containers are checked.',
+    id: /initContainers\[\d+\]\.restartPolicy/, sorts: ['cause', 'refused'], where: /initContainers\[\d+\]\.restartPolicy/,
+  },
+  {
+    because: 'newer',
+    reason: 'More than 20 restart rules are too many, not too long.',
+    sorts: ['cause'], where: /restartPolicyRules$/, real: /^Too long/, ours: /^Too many/,
+  },
+  {
+    because: 'newer',
+    reason: 'A Pod with resources of its own can be resized, and the resize is checked as any other.',
+    id: /^Pod\/sized \w+\/resize|^Pod\/\S+ \w+\/resize spec\.resources/, sorts: ['cause', 'accepted'],
+  },
+  {
+    because: 'newer',
+    reason: 'Init containers can be resized.',
+    id: /\/resize spec\.initContainers/, sorts: ['cause', 'accepted'], where: /^spec(\.initContainers\[\d+\])?$/,
+  },
+  {
+    because: 'newer',
+    reason: 'A missing name of a CSI driver is not also malformed.',
+    sorts: ['cause'], where: /\.csi\.driver$/, real: /^Invalid value: ""/, ours: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: "The refusal of a change to a Job's template names the fields that changed, and does not print the template as a Go struct.",
+    id: /\bJob[/:]/, sorts: ['cause'], where: /^spec\.template$/, real: /field is immutable$/, ours: /"changed: .*field is immutable$/,
+  },
+  {
+    because: 'meant',
+    reason: 'A field of a feature that is off is dropped with a warning, also from a status, and what held it stays.',
+    id: /stopSignal|Statuses(\[\d+\])? = |lifecycle = /, sorts: ['object', 'cause', 'refused'], where: /stopSignal$|lifecycle$/,
+  },
+  {
+    because: 'meant',
+    reason: 'A field of a feature that is off is dropped with a warning.',
+    sorts: ['warning'], real: /^$/, ours: / (was dropped: it|has no effect: its namespace) belongs to the feature /,
+  },
+  {
+    because: 'meant',
+    reason: 'Who writes only one of `podIP` and `podIPs`, or an empty list of metrics, does not own the list.',
+    id: /\/status status\.(podIP|currentMetrics)/, sorts: ['object'], where: /^metadata\.managedFields/,
+  },
+  {
+    because: 'meant',
+    reason: 'An empty list or map is the same as none, so it is not refused where none is right.',
+    id: /(ephemeralContainers\[\d+\]\.(ports|resizePolicy|restartPolicyRules)|spec\.overhead|\.policies) = empty$/,
+    sorts: ['cause', 'accepted'],
+  },
+  {
+    because: 'meant',
+    reason: "Empty `resources` of a Pod leave its class to its containers; Kubernetes calls it BestEffort whatever they request.",
+    id: /spec\.resources/, sorts: ['object'], where: /^status\.qosClass$/, real: /BestEffort/,
+  },
+  {
+    because: 'meant',
+    reason: 'A refused Pod gets no warning of its AppArmor annotation.',
+    id: /^Pod\/annotated /, sorts: ['warning'], real: /apparmor.*deprecated since v1\.30/, ours: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: "The faults of a Pod's AppArmor annotation come in another order.",
+    id: /^Pod\/annotated /, sorts: ['order'], real: /apparmor/,
+  },
+  {
+    because: 'meant',
+    reason: 'A Pod gets at most 100 warnings.',
+    id: / = 33 items$/, sorts: ['warning'], real: /duplicate port|null labelSelector/, ours: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: 'A malformed address in a status is not also an internal error.',
+    sorts: ['cause'], real: /^Internal error: failed to check for dual stack/, ours: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: 'A name that could not be in a path is not found or invalid, and no error of an inner client.',
+    id: /spec\.(runtimeClassName|serviceAccount(Name)?) = /, sorts: ['code', 'message'], real: /invalid resource name|resource name may not be empty/,
+  },
+  {
+    because: 'meant',
+    reason: 'A mapping of an extended resource that is listed twice is told of in all its fields.',
+    sorts: ['cause'], where: /requestMappings\[\d+\]\.requestName$/, real: /^$/, ours: /^Duplicate/,
+  },
+  {
+    because: 'meant',
+    reason: 'The warnings of a changed ReplicationController are about its new template; those of Kubernetes about its old one.',
+    id: /^ReplicationController\/\S+ (?!create|apply-new)\w+ spec\.template/, sorts: ['warning'], real: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: 'A Job whose name cannot be a label is told so for its own labels too, which are those of its template.',
+    id: /\bJob[/:]/, sorts: ['cause'], where: /^metadata\.labels$/, real: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: 'A Job that gives up its manual selector is told of all four labels that it lacks.',
+    id: /^Job\/\S+ \w+ spec\.manualSelector/, sorts: ['cause'], where: /labels\[batch\.kubernetes\.io\//, real: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: 'An Indexed Job with a success policy and without `completions` is invalid; the real server breaks off.',
+    id: /^Job\/indexed /, sorts: ['code'], real: /^500 /, ours: /^422 /,
+  },
+  {
+    because: 'meant',
+    reason: 'The options of an eviction are read as those of a deletion: an empty one is none, and a wrong `dryRun` is invalid, not an internal error.',
+    id: /^Eviction\/.* deleteOptions\.(dryRun|propagationPolicy = ""|preconditions\.resourceVersion = "")/, sorts: ['code', 'accepted'],
+  },
+]
+
+/** Of controllers and the scheduler. */
+const ofStories: readonly KnownDifference[] = [
+  {
+    because: 'meant',
+    reason: "The scheduler names the taint that keeps a Pod off, and `shoal why` makes a toleration of it.",
     inStories: true, where: /untolerated taint/, real: /(?<=taint)\(s\)/, ours: /(?<=taint) \{[^}]*\}/,
   },
   {
-    because: 'meant', reason: 'The scheduler does not speak of claims of devices to a Pod that has none.',
+    because: 'meant',
+    reason: 'The scheduler does not speak of claims of devices to a Pod that has none.',
     inStories: true, where: /nodes are available/, real: /no new claims to deallocate, /,
   },
   {
-    because: 'meant', reason: 'Where a claim holds a Pod back, the real scheduler ends its message with an inner error, and Shoal with what preemption could do.',
+    because: 'meant',
+    reason: 'Where a claim holds a Pod back, the real scheduler ends its message with an inner error, and Shoal with what preemption could do.',
     inStories: true, where: /available: (pod has unbound|persistentvolumeclaim)/, real: /not found(?="?$)/, ours: /preemption: .* for scheduling\./,
   },
   {
-    because: 'meant', reason: "Endpoints do not carry the time of their last cause, which serves only kube-proxy's metrics.",
+    because: 'meant',
+    reason: "Endpoints do not carry the time of their last cause, which serves only kube-proxy's metrics.",
     inStories: true, where: /^Endpoint.*last-change-trigger-time/,
   },
   {
-    because: 'meant', reason: 'The empty EndpointSlice of a Service without Pods is replaced, not filled, so the next one counts from 1.',
+    because: 'meant',
+    reason: 'The empty EndpointSlice of a Service without Pods is replaced, not filled, so the next one counts from 1.',
     inStories: true, id: /^endpoints-(?!headless|by-hand)/, where: /^EndpointSlice .*: metadata\.generation/,
   },
   {
-    because: 'meant', reason: 'While a namespace waits for its Pods, it says that they remain. The real one says that all content is removed, and that this has failed.',
+    because: 'meant',
+    reason: 'While a namespace waits for its Pods, it says that they remain. The real one says that all content is removed, and that this has failed.',
     inStories: true, id: /^namespace-deletion/, where: /^Namespace .*\[Namespace(ContentRemaining|DeletionContentFailure)\]/,
   },
   {
-    because: 'meant', reason: 'A budget that selects Pods without an owner says so in fewer words, and without a Go struct.',
+    because: 'meant',
+    reason: 'A budget that selects Pods without an owner says so in fewer words, and without a Go struct.',
     inStories: true, where: /^Event .* UnmanagedPods/, real: /(?<=controllermanager: ).*/, ours: /(?<=controllermanager: ).*/,
   },
   {
-    because: 'meant', reason: 'A Job of `kubectl create job --from=cronjob/NAME` is no cause for a warning.',
+    because: 'meant',
+    reason: 'A Job of `kubectl create job --from=cronjob/NAME` is no cause for a warning.',
     inStories: true, where: /^Event CronJob .* UnexpectedJob/,
   },
   {
-    because: 'meant', reason: 'Shoal has the metrics API built in, and the real side has none.',
+    because: 'meant',
+    reason: 'Shoal has the metrics API built in, and the real side has none.',
     inStories: true, id: /^autoscaler/, real: /unable to fetch metrics from [^"]*/, ours: /no metrics returned from resource metrics API/,
   },
   {
-    because: 'newer', reason: 'A Job that is suspended loses its start time.',
+    because: 'newer',
+    reason: 'A Job that is suspended loses its start time.',
     inStories: true, id: /^job-suspend/, where: /^Job .*: status\.startTime/,
   },
-  ...knownOfPods,
 ]
 
-/** The entry that explains a difference in the case or story with this id. */
+/** The list. */
+export const knownDifferences: readonly KnownDifference[] = [...ofWrites, ...ofPods, ...ofStories]
+
+/** The entry that explains a difference in the case or recording with this id. */
 export function explanationOf(id: string, difference: Difference): KnownDifference | undefined {
   return knownDifferences.find((known) =>
-    (known.sorts?.includes(difference.sort) ?? true)
+    known.inStories !== true
+    && (known.sorts?.includes(difference.sort) ?? true)
     && (known.id?.test(id) ?? true)
     && (known.where?.test(difference.where) ?? true)
     && (known.real?.test(difference.real) ?? true)
-    && (known.ours?.test(difference.ours) ?? true))
+    && (known.ours?.test(difference.ours) ?? true)
+    && known.alike?.(difference.real) === known.alike?.(difference.ours))
 }
