@@ -51,7 +51,7 @@ export class DevicePlane extends ControlPlane {
   }
 
   /** Lets time pass until something holds. Parts for devices are loaded on the way, which takes real time. */
-  until<T>(what: string, look: () => T): Promise<NonNullable<Exclude<T, false>>> {
+  until<T>(what: string, look: () => T): Promise<NonNullable<T>> {
     return eventually(what, async () => {
       this.clock.advance(250)
       await this.run()

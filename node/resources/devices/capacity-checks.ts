@@ -16,13 +16,16 @@ interface Amounts {
 
 const nanos = (text: string): bigint => quantity(text).nanos
 
+/** The reference compares steps and duplicates in whole units, rounded up. */
+const units = (text: string): number => quantityUnits(quantity(text))
+
 function validateValues(errors: FieldErrors, values: readonly string[], path: string, { whole, usual }: Amounts): void {
   for (const [at, value] of values.entries()) {
     if (nanos(value) < nanos(values[at - 1] ?? value)) errors.invalid(`${path}[${at}]`, value, 'values must be sorted in ascending order')
   }
   validateList(errors, path, values, {
     most: validValuesMost,
-    unique: { of: (value) => String(quantityUnits(quantity(value))) },
+    unique: { of: (value) => String(units(value)) },
     check: (value, own) => {
       if (nanos(value) > nanos(whole)) errors.invalid(own, value, `option is larger than capacity value: ${whole}`)
     },
@@ -36,7 +39,7 @@ function validateStep(errors: FieldErrors, range: JsonOf<CapacityRequestPolicyRa
   const second = { ...quantity(min), nanos: nanos(min) + nanos(step) }
   if (second.nanos > nanos(whole)) errors.invalid(path, step, `one step ${formatQuantity(second)} is larger than capacity value: ${whole}`)
   for (const value of max === '' ? [usual] : [usual, max]) {
-    if ((nanos(value) - nanos(min)) % nanos(step) !== 0n) errors.invalid(path, value, `value is not a multiple of a given step (${step}) from (${min})`)
+    if ((units(value) - units(min)) % units(step) !== 0) errors.invalid(path, value, `value is not a multiple of a given step (${step}) from (${min})`)
   }
 }
 

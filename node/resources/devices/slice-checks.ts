@@ -2,7 +2,8 @@
 // the scheduler. Source: Kubernetes API reference, ResourceSlice v1.
 import { has, isTrue, listIn, numberIn, objectIn, objectsIn, stringIn, valueIn } from '../../objects/access.ts'
 import {
-  attributeMostBytes, consumedSetsMost, counterSetsMost, countersMost, propertiesMost, sliceDevicesMost, sliceDevicesWithExtrasMost, taintsMost,
+  attributeMostBytes, consumedSetsMost, counterSetsMost, countersMost, domainMostBytes, identifierMostBytes, propertiesMost, sliceDevicesMost,
+  sliceDevicesWithExtrasMost, taintsMost,
 } from '../../objects/devices/limits.ts'
 import type { Device, DeviceAttribute, DeviceTaint, ResourceSlice, ResourceSliceSpec } from '../../objects/generated/resource-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -21,6 +22,12 @@ const preRelease = '(0|[1-9]\\d*|\\d*[a-zA-Z-][0-9a-zA-Z-]*)'
 /** Semantic Versioning 2.0.0. */
 const semver = new RegExp(`^${number}\\.${number}\\.${number}(-${preRelease}(\\.${preRelease})*)?(\\+[0-9a-zA-Z-]+(\\.[0-9a-zA-Z-]+)*)?$`)
 
+/** The path of a map's entry. A key that is longer than any may be is shown without its middle. */
+function keyPath(path: string, key: string, most = domainMostBytes + 1 + identifierMostBytes): string {
+  const kept = most - '...'.length
+  return `${path}[${key.length <= most ? key : `${key.slice(0, Math.ceil(kept / 2))}...${key.slice(-Math.floor(kept / 2))}`}]`
+}
+
 function validateAttribute(errors: FieldErrors, attribute: JsonOf<DeviceAttribute>, path: string): void {
   const version = stringIn(attribute, 'version')
   validateBytes(errors, `${path}.string`, stringIn(attribute, 'string'), attributeMostBytes)
@@ -37,12 +44,12 @@ function validateProperties(errors: FieldErrors, device: JsonOf<Device>, path: s
   const count = Object.keys(attributes).length + Object.keys(capacity).length
   if (count > propertiesMost) errors.invalid(path, count, `the total number of attributes and capacities must not exceed ${propertiesMost}`)
   for (const name of Object.keys(attributes)) {
-    validatePropertyName(errors, `${path}.attributes[${name}]`, name)
-    validateAttribute(errors, objectIn(attributes, name), `${path}.attributes[${name}]`)
+    validatePropertyName(errors, keyPath(`${path}.attributes`, name), name)
+    validateAttribute(errors, objectIn(attributes, name), keyPath(`${path}.attributes`, name))
   }
   for (const name of Object.keys(capacity)) {
-    validatePropertyName(errors, `${path}.capacity[${name}]`, name)
-    validateCapacity(errors, objectIn(capacity, name), `${path}.capacity[${name}]`, isTrue(device, 'allowMultipleAllocations'))
+    validatePropertyName(errors, keyPath(`${path}.capacity`, name), name)
+    validateCapacity(errors, objectIn(capacity, name), keyPath(`${path}.capacity`, name), isTrue(device, 'allowMultipleAllocations'))
   }
 }
 
@@ -59,7 +66,7 @@ function validateCounters(errors: FieldErrors, owner: JsonObject, path: string, 
   const names = Object.keys(objectIn(owner, 'counters'))
   if (names.length === 0) errors.required(`${path}.counters`)
   if (names.length > countersMost) errors.tooMany(`${path}.counters`, names.length, countersMost)
-  else for (const name of names) validateLabel(errors, `${path}.counters[${name}]`, name)
+  else for (const name of names) validateLabel(errors, keyPath(`${path}.counters`, name, domainMostBytes), name)
 }
 
 type Placed = JsonOf<Pick<ResourceSliceSpec, 'nodeName' | 'nodeSelector' | 'allNodes' | 'perDeviceNodeSelection'>>

@@ -90,7 +90,7 @@ function validateDevices(errors: FieldErrors, claim: JsonOf<ResourceClaim>): voi
     validateConditions(errors, conditions, `${path}.conditions`)
     if (has(device, 'data')) validateOpaque(errors, `${path}.data`, valueIn(device, 'data'))
     validateNetwork(errors, objectIn(device, 'networkData'), `${path}.networkData`)
-    if (seen.has(shareOf(device))) errors.duplicate(path, printedName)
+    if (seen.has(shareOf(device))) errors.duplicate(`${path}.deviceID`, printedName)
     seen.add(shareOf(device))
   }
 }

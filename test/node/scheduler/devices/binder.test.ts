@@ -1,7 +1,7 @@
 // Pods with claims through the whole scheduler, in virtual time: what is written to claims, and what happens when writes fail, drivers
 // take their time, or the work moves to another peer.
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import { ApiError } from '../../../../node/client/errors.ts'
+import { failure } from '../../../../node/apiserver/status.ts'
 import type { ApiRequest } from '../../../../node/client/types.ts'
 import { claimFinalizer } from '../../../../node/objects/devices/claims.ts'
 import type { Container, Node } from '../../../../node/objects/generated/core-v1.ts'
@@ -115,7 +115,7 @@ describe('scheduler / devices / binder', () => {
     intercept((sent, send) => {
       if (!isAllocation(sent) || !isAway) return send()
       late ??= send
-      return Promise.reject(new ApiError({ code: 504, reason: 'Timeout' }))
+      return Promise.reject(failure(504, 'Timeout', 'no answer'))
     })
     plane.addPod('p', ownClaim)
     await plane.until('the write', () => late !== undefined)
@@ -230,7 +230,7 @@ describe('scheduler / devices / binder', () => {
     it('leave no claim behind of an attempt that failed', async () => {
       plane.addSlice(makeSlice('b', gpus(1)))
       let bindings = 0
-      intercept((sent, send) => (sent.path.endsWith('/binding') && bindings++ === 0 ? Promise.reject(new ApiError({ code: 500 })) : send()))
+      intercept((sent, send) => (sent.path.endsWith('/binding') && bindings++ === 0 ? Promise.reject(failure(500, 'InternalError', 'broken')) : send()))
       plane.addPod('p', { containers: [wanting('main', 1)] })
       await plane.bound('p')
       await plane.until('one claim is left', () => plane.claims().length === 1)
@@ -240,7 +240,7 @@ describe('scheduler / devices / binder', () => {
 
     it('tell a Pod whose claim is refused', async () => {
       plane.addSlice(makeSlice('b', gpus(1)))
-      const refusal = new ApiError({ code: 403, reason: 'Forbidden', message: 'exceeded quota: gpus' })
+      const refusal = failure(403, 'Forbidden', 'exceeded quota: gpus')
       intercept((sent, send) => (sent.method === 'POST' && sent.path === claimsPath ? Promise.reject(refusal) : send()))
       plane.addPod('p', { containers: [wanting('main', 1)] })
       await plane.waits('p', 'exceeded quota: gpus')
