@@ -78,8 +78,8 @@ function adopt(live: JsonObject, facts: WriteFacts): readonly ManagedEntry[] {
 
 function conflicts(others: readonly ManagedEntry[], changes: Comparison): PatchRefusal | undefined {
   const changed = union(changes.modified, changes.added)
-  const found = others.map((entry) => ({ who: managerText(entry), paths: pathsOf(intersection(entry.fields, changed)) })).filter(({ paths }) => paths.length > 0)
-  found.sort((a, b) => (a.who < b.who ? -1 : 1))
+  const rank = ({ name, operation, subresource }: ManagedEntry): string => JSON.stringify([name, operation, ...subresource === '' ? [] : [subresource]])
+  const found = others.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1)).map((entry) => ({ who: managerText(entry), paths: pathsOf(intersection(entry.fields, changed)) })).filter(({ paths }) => paths.length > 0)
   const causes = found.flatMap(({ who, paths }) => paths.map((field) => ({ reason: 'FieldManagerConflict', message: `conflict with ${who}`, field })))
   const [first] = causes
   if (first === undefined) return undefined

@@ -179,11 +179,10 @@ function inOrder(elements: string[]): readonly string[] {
   return elements.every((element, at) => at === 0 || (elements[at - 1] ?? '') < element) ? elements : elements.sort()
 }
 
-/** The members as paths of messages: `.spec.ports[port=80,protocol="TCP"].name`. */
+/** The members as paths of messages: `.spec.ports[port=80,protocol="TCP"].name`. Those of one level come before what lies deeper. */
 export function pathsOf(set: FieldSet, prefix = ''): readonly string[] {
-  const paths: string[] = set.isMember ? [prefix] : []
-  for (const [element, node] of [...set.children].sort(([a], [b]) => (a < b ? -1 : 1))) paths.push(...pathsOf(node, prefix + elementText(element)))
-  return paths
+  const children = [...set.children].sort(([a], [b]) => (a < b ? -1 : 1)).map(([element, node]) => ({ path: prefix + elementText(element), node }))
+  return [...children.filter(({ node }) => node.isMember).map(({ path }) => path), ...children.flatMap(({ path, node }) => pathsOf(node, path))]
 }
 
 /** One element of a path, as messages print it. */
