@@ -1,12 +1,14 @@
 // Stands in for the controllers of devices until the cluster has a claim, or a Pod that asks for one, and then loads them. It follows only
 // kinds that others follow anyway.
 import { together } from '../../client/informer.ts'
-import { pods, resourceClaims } from '../../client/resource-types.ts'
+import { pods, resourceClaims, resourceClaimTemplates, resourceSlices, type ResourceType } from '../../client/resource-types.ts'
+import type { ApiObject } from '../../client/types.ts'
 import { type Controller, type ControllerDeps, type ControllerFactory, type KeySink, settled } from '../controller.ts'
 
 const loadKey = 'load'
 
-function onDemand(name: string, load: () => Promise<ControllerFactory>): ControllerFactory {
+/** `needs` is the further kind that the controller follows. Others are not waited for: that of a custom resource may never be in. */
+function onDemand<T extends ApiObject>(name: string, needs: ResourceType<T>, load: () => Promise<ControllerFactory>): ControllerFactory {
   return (deps: ControllerDeps): Controller => {
     const [allPods, claims] = [deps.informers.of(pods), deps.informers.of(resourceClaims)]
     let loaded: Controller | undefined
@@ -23,7 +25,7 @@ function onDemand(name: string, load: () => Promise<ControllerFactory>): Control
       const make = await load()
       if (signal.aborted) return
       const controller = make(deps)
-      await deps.informers.whenSynced(signal)
+      await deps.informers.of(needs).whenSynced(signal)
       if (signal.aborted) return
       loaded = controller
       if (watching === undefined) return
@@ -49,7 +51,7 @@ function onDemand(name: string, load: () => Promise<ControllerFactory>): Control
 }
 
 /** Makes the claims of Pods, and frees the devices of those that no Pod uses any more. */
-export const resourceClaimController = onDemand('resourceclaim', async () => (await import('./controller.ts')).claimsController)
+export const resourceClaimController = onDemand('resourceclaim', resourceClaimTemplates, async () => (await import('./controller.ts')).claimsController)
 
 /** Ends Pods whose devices have got a taint that they do not tolerate. */
-export const deviceTaintController = onDemand('devicetainteviction', async () => (await import('./taint-controller.ts')).taintController)
+export const deviceTaintController = onDemand('devicetainteviction', resourceSlices, async () => (await import('./taint-controller.ts')).taintController)

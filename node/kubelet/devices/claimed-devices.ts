@@ -18,6 +18,8 @@ import type { ClaimsDeps } from './claims/types.ts'
 export class ClaimedDevices implements PluginHandler {
   readonly #deps: ClaimsDeps
   readonly #path: string
+  /** Uids of the Pods that `abandon` is busy with. */
+  readonly #abandoning = new Set<string>()
   #loading: Promise<Claims> | undefined
   #claims: Claims | undefined
   #isStopped = false
@@ -87,7 +89,11 @@ export class ClaimedDevices implements PluginHandler {
 
   /** The same for a Pod that the API has no more. What fails stays on record, and is tried again with the next call. */
   async abandon(podUid: string): Promise<void> {
-    await this.#claims?.free(podUid).catch((error: unknown) => this.#deps.logger.debug('a claim of a Pod that is gone is still prepared', { podUid, error }))
+    // It is asked for more often than a driver that hangs is given up on.
+    if (this.#claims === undefined || this.#abandoning.has(podUid)) return
+    this.#abandoning.add(podUid)
+    await this.#claims.free(podUid).catch((error: unknown) => this.#deps.logger.debug('a claim of a Pod that is gone is still prepared', { podUid, error }))
+    this.#abandoning.delete(podUid)
   }
 
   #load(): Promise<Claims> {
