@@ -19,13 +19,14 @@ const withNames = (definition: JsonOf<CustomResourceDefinition>): JsonOf<CustomR
 ))
 
 /** The version in which objects are stored now. */
-const storageVersion = (definition: JsonOf<CustomResourceDefinition>): string => stringIn(objectsIn(definition, 'spec', 'versions').find((version) => isTrue(version, 'storage')), 'name')
+const storageVersion = (definition: JsonOf<CustomResourceDefinition>): string | undefined =>
+  objectsIn(definition, 'spec', 'versions').filter((version) => isTrue(version, 'storage')).map((version) => stringIn(version, 'name'))[0]
 
 /** Every version that ever was the stored one is noted, until somebody says that nothing of it is left. */
 function noteStored(definition: JsonOf<CustomResourceDefinition>): JsonObject {
   const version = storageVersion(definition)
   const known = stringsIn(definition, 'status', 'storedVersions')
-  return version === '' || known.includes(version) ? definition : withFields(definition, { status: withFields(objectIn(definition, 'status'), { storedVersions: [...known, version] }) })
+  return version === undefined || known.includes(version) ? definition : withFields(definition, { status: withFields(objectIn(definition, 'status'), { storedVersions: [...known, version] }) })
 }
 
 const defaults = (definition: JsonOf<CustomResourceDefinition>): JsonObject =>

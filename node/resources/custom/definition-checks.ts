@@ -64,6 +64,8 @@ function check(errors: FieldErrors, definition: Definition, old: Definition | un
   else checkName(errors, 'spec.group', group, isDomain && !group.includes('.') ? ['should be a domain with at least one dot'] : dnsSubdomain(group))
   errors.oneOf('spec.scope', stringIn(spec, 'scope'), ['Cluster', 'Namespaced'])
   checkVersions(errors, definition)
+  const strategy = stringIn(spec, 'conversion', 'strategy')
+  if (strategy !== 'None' && isTrue(spec, 'preserveUnknownFields')) errors.invalid('spec.conversion.strategy', strategy, 'must be None if spec.preserveUnknownFields is true')
   checkConversion(errors, objectIn(spec, 'conversion'))
   if (old !== undefined) {
     for (const field of ['scope', 'kind', 'group', 'plural'] as const) {
@@ -107,6 +109,8 @@ const parts: readonly Part[] = ['schema', 'subresources', 'additionalPrinterColu
 function checkPart(errors: FieldErrors, version: Version, part: Part, path: string, hasStatus: boolean): void {
   const schema = valueIn(version, 'schema', 'openAPIV3Schema')
   if (part === 'schema' && isObject(schema)) checkSchema(errors, schema, `${path}.openAPIV3Schema`, hasStatus)
+  const status = valueIn(version, 'subresources', 'status')
+  if (part === 'subresources' && status !== undefined && !isObject(status)) errors.invalid(`${path}.status`, status, 'must be an object')
   if (part === 'subresources' && has(version, 'subresources', 'scale')) checkScale(errors, objectIn(version, 'subresources', 'scale'), `${path}.scale`)
   if (part === 'additionalPrinterColumns') for (const [at, column] of objectsIn(version, part).entries()) checkColumn(errors, column, `${path}[${at}]`)
   if (part === 'selectableFields' && has(version, part)) checkSelectable(errors, version, path)

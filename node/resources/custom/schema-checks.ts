@@ -51,7 +51,7 @@ export function checkSchema(errors: FieldErrors, schema: Props, path: string, ha
   if (isReadable) checkStructure(structural, schema, path)
   errors.addAll(structural.sorted())
   const isStructural = isReadable && structural.count() === 0
-  if (isStructural) for (const [one, place] of all) checkDefault(errors, one, place)
+  if (isStructural) for (const [one, place] of all) checkDefault(errors, one === schema ? { ...one, 'x-kubernetes-embedded-resource': true } : one, place)
   const beforeNodes = errors.count()
   for (const [one, place] of all) checkNode(errors, one, place)
   if (isStructural && errors.count() === beforeNodes) checkExpressions(errors, readSchema(schema), path)

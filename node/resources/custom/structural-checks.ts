@@ -41,9 +41,12 @@ export function checkStructure(errors: FieldErrors, schema: Props, path: string)
 function checkNode(errors: FieldErrors, schema: Props, path: string, level: Level): void {
   const { items, additionalProperties } = schema
   const isRoot = level === 'at the root'
-  if (stringIn(schema, 'type') === 'array' && items === undefined) errors.required(`${path}.items`, 'must be specified')
+  if (stringIn(schema, 'type') === 'array' && !isObject(items)) errors.required(`${path}.items`, 'must be specified')
   if (isObject(items)) checkNode(errors, items, `${path}.items`, 'for specified array items')
   for (const [name, property] of propertiesOf(schema)) checkNode(errors, property, `${path}.properties[${name}]`, 'for specified object fields')
+  if (additionalProperties !== undefined && typeof additionalProperties !== 'boolean' && !isObject(additionalProperties)) {
+    errors.invalid(`${path}.additionalProperties`, additionalProperties, 'boolean or JSON schema expected')
+  }
   if (additionalProperties !== undefined && isRoot) errors.forbidden(`${path}.additionalProperties`, 'must not be used at the root')
   if (isObject(additionalProperties)) checkNode(errors, additionalProperties, `${path}.additionalProperties`, 'for specified object fields')
   for (const other of [keepsUnknown, embedded]) {
