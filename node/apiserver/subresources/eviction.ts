@@ -32,7 +32,7 @@ export const eviction: Subresource = {
 async function evict({ rest }: SubresourceDeps, call: Call, target: SubresourceTarget): Promise<Answer> {
   const { definition, namespace, name } = target
   const written = readWriteOptions(call, 'CreateOptions')
-  const { object } = await readObject(call.body, evictionKind, written.fieldValidation)
+  const { object, warnings } = await readObject(call.body, evictionKind, written.fieldValidation)
   const own = stringIn(metadataOf(object), 'name')
   if (own !== name) throw badRequest('name in URL does not match name in Eviction object')
   placeInNamespace(object, definition, namespace)
@@ -55,7 +55,7 @@ async function evict({ rest }: SubresourceDeps, call: Call, target: SubresourceT
     if (!options.dryRun) resourceVersion = await markDisrupted(rest, call, target, written, resourceVersion)
   }
   await deleteOne(rest, call, definition, namespace, name, { ...options, resourceVersion })
-  return { kind: 'value', code: 201, value: { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 } }
+  return { kind: 'value', code: 201, value: { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 }, warnings }
 }
 
 /** What has ended, has not begun or is on its way out disturbs nobody when it goes. */

@@ -60,6 +60,7 @@ async function changeScale(
     ...target, subresource: 'scale',
     make: async (old) => {
       const scale = await wanted(scaleOf(definition, old))
+      checkName(scale, target.name)
       const replicas = numberIn(scale, 'spec', 'replicas') ?? 0
       // A custom resource says itself what its numbers may be.
       if (definition.form === undefined) checkScale(scale, target.name)

@@ -15,7 +15,7 @@ import { holds, validateJobStatus } from './job-status.ts'
 import { validateJobChange } from './job-update.ts'
 import { isNewGeneration, ownerNameWarnings, shownSelector, validateSelected, validateSelector } from './workload.ts'
 import type { Job, JobSpec } from '../../objects/generated/batch-v1.ts'
-import type { JsonObject } from '../../objects/json.ts'
+import type { Json, JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { StrategyContext } from '../types.ts'
 
@@ -55,12 +55,19 @@ function withSelector(spec: JsonOf<JobSpec>, job: JsonOf<Job>): JsonObject {
   return withFields(spec, { selector, template: withFields(template, { metadata: withFields(metadataOf(template), { labels }) }) })
 }
 
-/** A Job without labels has those of its template. */
+const templateLabels = (job: JsonOf<Job>): Json | undefined => valueIn(job, 'spec', 'template', 'metadata', 'labels')
+
+/** A Job without labels has those of its template: the very same object, by which `prepare` knows. */
+function defaults(given: JsonOf<Job>): JsonObject {
+  const job = mapField(templateDefaults(given), 'spec', specDefaults)
+  return mapField(job, 'metadata', (metadata) => withDefaults(metadata, { labels: templateLabels(job) }))
+}
+
 function prepare(job: JsonOf<Job>, old: JsonOf<Job> | undefined): JsonObject {
-  const needsSelector = old === undefined && !isTrue(job, 'spec', 'manualSelector')
-  const selected = needsSelector ? mapField(job, 'spec', (spec) => withSelector(spec, job)) : job
-  const labels = valueIn(selected, 'spec', 'template', 'metadata', 'labels')
-  return mapField(selected, 'metadata', (metadata) => withDefaults(metadata, { labels }))
+  if (old !== undefined || isTrue(job, 'spec', 'manualSelector')) return job
+  const selected = mapField(job, 'spec', (spec) => withSelector(spec, job))
+  const hasOwnLabels = has(job, 'metadata', 'labels') && valueIn(job, 'metadata', 'labels') !== templateLabels(job)
+  return hasOwnLabels ? selected : mapField(selected, 'metadata', (metadata) => withFields(metadata, { labels: templateLabels(selected) }))
 }
 
 /** Unless the user takes care of them, selector and labels are those that tell this Job's Pods from all others. */
@@ -126,7 +133,7 @@ export const jobs = defineKind({
   definition: 'io.k8s.api.batch.v1.Job',
   subresources: ['status'],
   hasGeneration: true,
-  defaults: (object) => mapField(templateDefaults(object), 'spec', specDefaults),
+  defaults,
   prepare,
   validate,
   warnings: (job, old) => [...ownerNameWarnings(job, old), ...(isNewGeneration(job, old) ? jobSpecWarnings(objectIn(job, 'spec'), 'spec') : [])],

@@ -23,6 +23,13 @@ function changed(job: JsonObject, more: JsonObject): readonly string[] {
 describe('resources / workloads / job', () => {
   const placed = { nodeSelector: { disk: 'ssd' }, containers: [{ ...container, resources: { requests: { cpu: '2' } } }] }
 
+  it('shares the labels of its template, with the generated ones, unless it has its own', () => {
+    const template = { metadata: { labels: { app: 'a' } }, spec: { restartPolicy: 'Never', containers: [container] } }
+    const labels = (own?: JsonObject): readonly string[] =>
+      Object.keys(objectIn(judged(jobs, { metadata: { name: 'j', namespace: 'n', labels: own }, spec: { template } }).object, 'metadata', 'labels'))
+    deepEqual([labels().includes('job-name'), labels().includes('app'), labels({ app: 'a' })], [true, true, ['app']])
+  })
+
   it('lets a suspended Job change where its Pods run and what they need, once none is left', () => {
     deepEqual(changed(stored(true), placed), [])
     deepEqual(changed(stored(true, { startTime, conditions: [condition('Suspended')] }), placed), [])
