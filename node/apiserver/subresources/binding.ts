@@ -7,8 +7,9 @@ import type { Json, JsonObject } from '../../objects/json.ts'
 import { readObject } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
 import { changeObject } from '../verbs/changing.ts'
+import { placeInNamespace } from '../verbs/creating.ts'
 import { type Rest, withMetadata } from '../rest.ts'
-import { conflict, internal } from '../status.ts'
+import { badRequest, conflict, internal, withWarnings } from '../status.ts'
 import { readWriteOptions, type WriteOptions } from '../verbs/write-options.ts'
 import { admitObject } from './admitting.ts'
 import type { Subresource, SubresourceDeps, SubresourceTarget } from './types.ts'
@@ -19,9 +20,12 @@ export const binding: Subresource = { group: '', resource: 'pods', subresource: 
 
 async function bind({ rest }: SubresourceDeps, call: Call, target: SubresourceTarget): Promise<Answer> {
   const options = readWriteOptions(call, 'CreateOptions')
-  const { object } = await readObject(call.body, bindingKind, options.fieldValidation)
+  const { object, warnings } = await readObject(call.body, bindingKind, options.fieldValidation)
+  placeInNamespace(object, target.definition, target.namespace)
+  if (stringIn(object, 'metadata', 'name') !== target.name) throw withWarnings(badRequest('name in URL does not match name in Binding object'), warnings)
   await admitObject(rest, call.user, target, binding, object, options.dryRun)
-  return bindPod(rest, call, target, object, options)
+  const answer = await bindPod(rest, call, target, object, options).catch((error: unknown) => Promise.reject(withWarnings(error, warnings)))
+  return answer.kind === 'value' ? { ...answer, warnings } : answer
 }
 
 /** Binds a Pod as the Binding says, which has been admitted. */
