@@ -1,6 +1,7 @@
 // API services: groups and versions of the API that another server answers, which runs behind a Service of the cluster. The API server
 // passes their requests on (apiserver/aggregation.ts). Source: Kubernetes API reference, APIService v1.
-import { has, isTrue, mapField, numberIn, objectIn, objectsIn, stringIn, withDefaults } from '../objects/access.ts'
+import { timestamp } from '../base/clock.ts'
+import { has, isTrue, mapField, numberIn, objectIn, objectsIn, stringIn, withDefaults, withFields } from '../objects/access.ts'
 import type { APIService, APIServiceSpec } from '../objects/generated/apiregistration-v1.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
 import { dns1035Label, dnsSubdomain, pathSegment, portNumber } from '../objects/names.ts'
@@ -9,6 +10,13 @@ import { checkUnlessEmpty, checkWord, decodedLength, requireFields } from './fie
 import type { FieldErrors } from './field-errors.ts'
 import { defineKind } from './kind.ts'
 import type { StrategyContext } from './types.ts'
+
+/** One without a Service is available from its first moment. */
+function prepare(object: JsonOf<APIService>, old: JsonOf<APIService> | undefined, { nowMs }: StrategyContext): JsonOf<APIService> {
+  if (old !== undefined || has(object, 'spec', 'service')) return object
+  const available = { type: 'Available', status: 'True', lastTransitionTime: timestamp(nowMs), reason: 'Local', message: 'Local APIServices are always available' }
+  return withFields(object, { status: { conditions: [available] } })
+}
 
 /** Where the server is, and how it is known; one without a Service is this one. */
 function validateServer(errors: FieldErrors, spec: JsonOf<APIServiceSpec>): void {
@@ -63,6 +71,7 @@ export const apiServices = defineKind({
   subresources: ['status'],
   nameRule: pathSegment,
   defaults: (object) => mapField(object, 'spec', (spec) => mapField(spec, 'service', (service) => withDefaults(service, { port: 443 }))),
+  prepare,
   validate,
   cells: (object, nowMs) => [name(object), has(object, 'spec', 'service') ? `${stringIn(object, 'spec', 'service', 'namespace')}/${stringIn(object, 'spec', 'service', 'name')}` : 'Local', availableCell(object), age(object, nowMs)],
 })

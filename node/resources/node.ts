@@ -1,6 +1,6 @@
 // Nodes: the machines. A Node registers with its status; its Pod range is given out when it is created and never again.
 // Conditions and taints are set by the kubelet and the node controller; this zone checks their form.
-import { has, isTrue, mapField, numberIn, objectIn, objectsIn, stringIn, stringsIn, withDefaults, withFields } from '../objects/access.ts'
+import { has, isTrue, mapField, objectIn, objectsIn, stringIn, stringsIn, withDefaults, withFields } from '../objects/access.ts'
 import { nodeRangeBits } from '../objects/pods/node-range.ts'
 import { familyOf, podRangeIpv6 } from '../objects/services/ip-families.ts'
 import { labelValueErrors, qualifiedName } from '../objects/names.ts'
@@ -72,8 +72,6 @@ function validateStatus(errors: FieldErrors, status: JsonOf<NodeStatus>): void {
   for (const field of ['capacity', 'allocatable'] as const) {
     for (const [resource, amount] of Object.entries(objectIn(status, field))) validateAmount(errors, `status.${field}.${resource}`, resource, String(amount))
   }
-  const swap = numberIn(status, 'nodeInfo', 'swap', 'capacity')
-  if (swap !== undefined && swap <= 0) errors.invalid('metadata.nodeSwapStatus.capacity', swap, 'must be greater than zero')
   validateFeatures(errors, stringsIn(status, 'declaredFeatures'))
 }
 

@@ -16,7 +16,7 @@ import { goStruct } from './pod/shown.ts'
 
 function validateScheduling(errors: FieldErrors, object: JsonOf<RuntimeClass>): void {
   validateLabels(errors, objectIn(object, 'scheduling', 'nodeSelector'), 'scheduling.nodeSelector')
-  validateTolerations(errors, objectIn(object, 'scheduling'), 'scheduling')
+  validateTolerations(errors, objectIn(object, 'scheduling'), 'scheduling.tolerations')
   const isRepeated = repetitions()
   for (const [at, toleration] of objectsIn(object, 'scheduling', 'tolerations').entries()) {
     const tolerated = goStruct(toleration, { Key: '', Operator: '', Value: '', Effect: '' })

@@ -49,6 +49,7 @@ export const serviceCidrs = defineKind({
   key: 'networking.k8s.io/v1/servicecidrs',
   definition: 'io.k8s.api.networking.v1.ServiceCIDR',
   subresources: ['status'],
+  createsStatus: true,
   validate,
   cells: (range, nowMs) => [name(range), stringsIn(range, 'spec', 'cidrs').join(','), age(range, nowMs)],
 })

@@ -11,6 +11,6 @@ export function validateFlowStatus(errors: FieldErrors, object: JsonOf<Pick<Flow
   for (const [at, condition] of objectsIn(object, 'status', 'conditions').entries()) {
     const type = stringIn(condition, 'type')
     if (isRepeated(type)) errors.duplicate(`status.conditions[${at}].type`, type)
-    if (type === '') errors.required(`status.conditions[${at}].type`, 'must not be empty')
+    if (type === '') errors.required(`status.conditions[${at}].type`)
   }
 }

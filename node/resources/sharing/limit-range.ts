@@ -111,6 +111,8 @@ export const limitRanges = defineKind({
   definition: 'io.k8s.api.core.v1.LimitRange',
   createsOnUpdate: true,
   defaults: (object) => mapField(object, 'spec', (spec) => mapItems(spec, 'limits', itemDefaults)),
+  // One without a name gets a uid as its name.
+  prepare: (object, _old, { random }) => (name(object) === '' ? mapField(object, 'metadata', (metadata) => withFields(metadata, { name: random.uid() })) : object),
   validate,
   cells: (object): readonly Json[] => [name(object), createdAt(object) ?? null],
 })

@@ -1,5 +1,5 @@
 // Priority classes: which Pods go first, and whether they may displace others. Two of them belong to the system.
-import { isTrue, numberIn, stringIn, withDefaults } from '../../objects/access.ts'
+import { isTrue, mapField, numberIn, stringIn, withDefaults, withFields } from '../../objects/access.ts'
 import { age, name } from '../cells.ts'
 import { defineKind } from '../kind.ts'
 import type { FieldErrors } from '../field-errors.ts'
@@ -38,7 +38,8 @@ function validate(errors: FieldErrors, object: JsonOf<PriorityClass>, old: JsonO
 export const priorityClasses = defineKind({
   key: 'scheduling.k8s.io/v1/priorityclasses',
   definition: 'io.k8s.api.scheduling.v1.PriorityClass',
-  hasGeneration: true,
+  // Its generation is always the first.
+  prepare: (object) => mapField(object, 'metadata', (metadata) => withFields(metadata, { generation: 1 })),
   defaults: (object) => withDefaults(object, { preemptionPolicy: 'PreemptLowerPriority' }),
   validate,
   cells: (object, nowMs) => [name(object), numberIn(object, 'value') ?? 0, isTrue(object, 'globalDefault'), age(object, nowMs), stringIn(object, 'preemptionPolicy')],

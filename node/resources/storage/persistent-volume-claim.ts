@@ -36,19 +36,19 @@ const withGroups = (spec: Spec): Spec =>
   sourceFields.reduce((result, field) => mapField(result, field, (source) => (has(source, 'apiGroup') ? source : { apiGroup: null, ...source })), spec)
 
 /** The older field takes claims and snapshots only, and drops other kinds; the newer one takes any. Either follows from the other. */
-function withSources(given: Spec): Spec {
+function withSources(given: Spec, before?: Spec): Spec {
   // Sources in other namespaces are a feature that is off.
   const isElsewhere = stringIn(given, 'dataSourceRef', 'namespace') !== ''
   const spec = withGroups(isElsewhere ? withFields(given, { dataSourceRef: undefined }) : given)
   if (has(spec, 'dataSourceRef')) return withDefaults(spec, { dataSource: withFields(objectIn(spec, 'dataSourceRef'), { namespace: undefined }) })
   if (!has(spec, 'dataSource')) return spec
   const kind = `${stringIn(spec, 'dataSource', 'apiGroup')}/${stringIn(spec, 'dataSource', 'kind')}`
-  const isKnown = kind === '/PersistentVolumeClaim' || kind === `${snapshotGroup}/VolumeSnapshot`
+  const isKnown = has(before, 'dataSource') || kind === '/PersistentVolumeClaim' || kind === `${snapshotGroup}/VolumeSnapshot`
   return withFields(spec, isKnown ? { dataSourceRef: spec.dataSource } : { dataSource: undefined })
 }
 
 function prepare(given: Claim, old: Claim | undefined): JsonObject {
-  const claim = mapField(given, 'spec', withSources)
+  const claim = mapField(given, 'spec', (spec) => withSources(spec, objectIn(old, 'spec')))
   return old === undefined ? withProtection(withFields(claim, { status: { phase: 'Pending' } }), claimProtection) : claim
 }
 

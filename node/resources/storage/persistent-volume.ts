@@ -8,7 +8,7 @@ import { age, name } from '../cells.ts'
 import { expressionWarnings, presentLabel } from '../deprecated-labels.ts'
 import { defineKind, isDeleting } from '../kind.ts'
 import { noEffect, unsupported } from '../no-effect.ts'
-import { accessModesCell, fractionWarnings, olderClassWarnings, orUnset, withProtection } from './volume-checks.ts'
+import { accessModesCell, olderClassWarnings, orUnset, withProtection } from './volume-checks.ts'
 import { sourceDefaults } from './volume-sources.ts'
 import { sourceKindsOf, validateVolumeSpec } from './volume-spec.ts'
 import type { FieldErrors } from '../field-errors.ts'
@@ -98,7 +98,6 @@ function deprecations(volume: Volume): readonly string[] {
   if (spec.persistentVolumeReclaimPolicy === 'Recycle') {
     warnings.push('spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.')
   }
-  warnings.push(...fractionWarnings(stringIn(spec, 'capacity', 'storage'), 'spec.capacity[storage]'))
   for (const [at, term] of objectsIn(spec, 'nodeAffinity', 'required', 'nodeSelectorTerms').entries()) {
     warnings.push(...expressionWarnings(term, `spec.nodeAffinity.required.nodeSelectorTerms[${at}]`))
   }

@@ -13,11 +13,11 @@ import { forbidUpdates, validateMaker, validateParameters } from './class-checks
 import { withProtection } from './volume-checks.ts'
 
 function validate(errors: FieldErrors, object: JsonOf<VolumeAttributesClass>, old: JsonOf<VolumeAttributesClass> | undefined): void {
-  if (old !== undefined) forbidUpdates(errors, object, old, ['driverName', 'parameters'])
   validateMaker(errors, 'driverName', stringIn(object, 'driverName'))
   const parameters = objectIn(object, 'parameters')
   validateParameters(errors, parameters)
   if (Object.keys(parameters).length === 0) errors.required('parameters', 'must contain at least one key/value pair')
+  if (old !== undefined) forbidUpdates(errors, object, old, ['driverName', 'parameters'])
 }
 
 export const volumeAttributesClasses = defineKind({

@@ -32,7 +32,7 @@ metadata: {name: compare-shape}
 apiVersion: v1
 kind: Node
 metadata: {name: compare}
-spec: {podCIDR: 10.244.77.0/24, taints: [{key: a, value: b, effect: NoSchedule}]}
+spec: {podCIDR: 10.244.77.0/24, taints: [{key: a, value: b, effect: NoSchedule}, {key: node.kubernetes.io/not-ready, effect: NoSchedule}]}
 status: {capacity: {cpu: '2'}, addresses: [{type: InternalIP, address: 192.0.2.7}]}
 ---
 apiVersion: v1
