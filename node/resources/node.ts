@@ -14,7 +14,7 @@ import { noEffect } from './no-effect.ts'
 import { rangesOf } from './ranges.ts'
 import { validateAmount } from './resource-names.ts'
 import type { FieldErrors } from './field-errors.ts'
-import type { Node, NodeStatus, NodeSystemInfo, Taint } from '../objects/generated/core-v1.ts'
+import type { Node, NodeSpec, NodeStatus, NodeSystemInfo, Taint } from '../objects/generated/core-v1.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
 
@@ -35,9 +35,15 @@ function defaults(given: JsonOf<Node>): JsonObject {
   return node
 }
 
+/** Who made a Node was given its ranges without asking, and need not repeat them. */
+function withRangesOf({ podCIDR, podCIDRs }: JsonOf<NodeSpec>, node: JsonOf<Node>): JsonOf<Node> {
+  if (podCIDR === undefined || stringIn(node, 'spec', 'podCIDR') !== '') return node
+  return withFields(node, { spec: withFields(objectIn(node, 'spec'), { podCIDR, podCIDRs }) })
+}
+
 /** A kubelet's configuration from a ConfigMap is gone from Kubernetes, which drops its fields. */
-function prepare(node: JsonOf<Node>): JsonObject {
-  const withoutSource = mapField(node, 'spec', (spec) => withFields(spec, { configSource: undefined }))
+function prepare(node: JsonOf<Node>, old: JsonOf<Node> | undefined): JsonObject {
+  const withoutSource = mapField(withRangesOf(objectIn(old, 'spec'), node), 'spec', (spec) => withFields(spec, { configSource: undefined }))
   return mapField(withoutSource, 'status', (status) => withFields(status, { config: undefined }))
 }
 

@@ -1,5 +1,6 @@
 // Names of resources such as `cpu` and `example.com/dongle`, and amounts of them, as Nodes, quotas and limit ranges have them.
 // Source: Kubernetes concepts, Resource Management and Resource Quotas; messages are the reference's.
+import { isExtendedResource } from '../objects/devices/extended-resources.ts'
 import { qualifiedName } from '../objects/names.ts'
 import { formatQuantity, quantity, quantityMillis } from '../objects/quantity.ts'
 import type { FieldErrors } from './field-errors.ts'
@@ -16,8 +17,6 @@ const hasDomain = (name: string): boolean => name.includes('/')
 
 /** Whether Kubernetes itself defines the resource. */
 export const isNativeResource = (name: string): boolean => !hasDomain(name) || name.includes('kubernetes.io/')
-
-const isExtended = (name: string): boolean => !isNativeResource(name) && !name.startsWith('requests.') && qualifiedName(`requests.${name}`).length === 0
 
 /** Whether a request may be less than its limit. */
 export const canOvercommit = (name: string): boolean => isNativeResource(name) && !isHugePages(name)
@@ -36,7 +35,7 @@ export function resourceNameErrors(name: string): readonly string[] {
 export function containerResourceErrors(name: string): readonly string[] {
   const wrong = resourceNameErrors(name)
   if (!hasDomain(name)) return computed.includes(name) || isHugePages(name) ? wrong : [...wrong, 'must be a standard resource for containers']
-  return isNativeResource(name) || isExtended(name) ? wrong : [...wrong, "doesn't follow extended resource name standard"]
+  return isNativeResource(name) || isExtendedResource(name) ? wrong : [...wrong, "doesn't follow extended resource name standard"]
 }
 
 /** Why it names none that a quota can count. */
@@ -49,6 +48,6 @@ export function quotaResourceErrors(name: string): readonly string[] {
 export function validateAmount(errors: FieldErrors, path: string, name: string, text: string): void {
   const amount = quantity(text)
   if (amount.nanos < 0n) errors.invalid(path, formatQuantity(amount), 'must be greater than or equal to 0')
-  const isInPieces = counted.includes(name) || isExtended(name)
+  const isInPieces = counted.includes(name) || isExtendedResource(name)
   if (isInPieces && quantityMillis(amount) % 1000 !== 0) errors.invalid(path, formatQuantity(amount), 'must be an integer')
 }

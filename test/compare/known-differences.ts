@@ -275,6 +275,60 @@ const ofPods: readonly KnownDifference[] = [
   },
 ]
 
+/** Of Services, volumes, Nodes and the sharing of the API server. */
+const ofNetworksAndStorage: readonly KnownDifference[] = [
+  {
+    because: 'meant',
+    reason: 'A Node gets its ranges when it is made, not later from a controller, and keeps them if an update leaves them out.',
+    id: /^Node\/\S+ \S+ spec(\.podCIDRs?(\[0\])?)? = |^node$/, sorts: ['object', 'accepted', 'cause'], where: /(spec\.|f:)podCIDRs?$/,
+  },
+  {
+    because: 'meant',
+    reason: 'A new Node is tainted by its conditions alone, not as not ready until a controller has seen them.',
+    sorts: ['object'], where: /^spec\.taints$/, real: /node\.kubernetes\.io\/not-ready/,
+  },
+  {
+    because: 'meant',
+    reason: 'A port for health checks must be in the range of node ports.',
+    sorts: ['refused'], where: /^spec\.healthCheckNodePort$/, ours: /not in the valid range/,
+  },
+  {
+    because: 'meant', inRecordings: true,
+    reason: 'A dry run of a Service is refused for an address or a port that it could not get.',
+    id: /^create Service:/, sorts: ['refused'], ours: /already allocated|not in the valid range/,
+  },
+  {
+    because: 'meant',
+    reason: 'Two ports that would share a node port are invalid, and no error of the server. The node port is drawn by lot.',
+    id: /^Service\/\S+ \S+ spec\.ports/, sorts: ['code', 'cause'], real: /^500 duplicate nodePort|^Duplicate value: 3\d{4}$/,
+  },
+  {
+    because: 'meant',
+    reason: "The refusal of a change to an attachment shows the volume's spec as it was sent, not as a Go struct.",
+    id: /^VolumeAttachment\//, sorts: ['cause'], where: /^spec$/, real: /"InlineVolumeSpec":\{.*field is immutable$/, ours: /field is immutable$/,
+  },
+  {
+    because: 'meant',
+    reason: "A change to what is fixed in a claim or a volume is refused with all its faults; Kubernetes leaves one out.",
+    id: /^PersistentVolume(Claim)?\/\S+ (?!create)\S+ spec\.(dataSource(Ref)?\.apiGroup|nodeAffinity|resources\.requests)/, sorts: ['cause'], real: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: 'The controller of FlowSchemas writes their condition by an update, not by an apply.',
+    id: /^FlowSchema\//, sorts: ['object'], where: /^metadata\.managedFields\.api-priority-and-fairness-config-consumer-v1\//,
+  },
+  {
+    because: 'meant', inRecordings: true,
+    reason: 'No FlowSchema is mandatory, so none has a fixed spec.',
+    id: /^create FlowSchema:metadata\.name/, sorts: ['accepted'], real: /must equal the fixed value/,
+  },
+  {
+    because: 'meant',
+    reason: 'Of a ServiceCIDR, who writes the spec owns nothing of the status, and the reverse.',
+    id: /^ServiceCIDR\/\S+ (\w+\/status spec|(create|apply-new) status)/, sorts: ['object'], where: /^metadata\.managedFields/,
+  },
+]
+
 /** Of controllers and the scheduler. */
 const ofStories: readonly KnownDifference[] = [
   {
@@ -330,7 +384,7 @@ const ofStories: readonly KnownDifference[] = [
 ]
 
 /** The list. */
-export const knownDifferences: readonly KnownDifference[] = [...ofWrites, ...ofPods, ...ofStories]
+export const knownDifferences: readonly KnownDifference[] = [...ofWrites, ...ofPods, ...ofNetworksAndStorage, ...ofStories]
 
 /** The entry that explains a difference in the case or recording with this id. */
 export function explanationOf(id: string, difference: Difference): KnownDifference | undefined {

@@ -6,7 +6,7 @@ import { dnsSubdomain, pathSegment } from '../../objects/names.ts'
 import { allocatorName, managedByLabel } from '../../objects/services/service-ranges.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import { canonicalIpErrors } from '../address-checks.ts'
-import { name } from '../cells.ts'
+import { age, name } from '../cells.ts'
 import { checkUnlessEmpty, requireText } from '../field-checks.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
@@ -46,5 +46,5 @@ export const ipAddresses = defineKind({
   definition: 'io.k8s.api.networking.v1.IPAddress',
   nameRule: canonicalIpErrors,
   validate,
-  cells: (address) => [name(address), parentCell(objectIn(address, 'spec', 'parentRef'))],
+  cells: (address, nowMs) => [name(address), parentCell(objectIn(address, 'spec', 'parentRef')), age(address, nowMs)],
 })

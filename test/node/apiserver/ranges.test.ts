@@ -64,7 +64,6 @@ describe('apiserver / ranges', function () {
     await make({ podCIDR: free })
     const change = (spec: JsonObject, subresource = ''): Promise<JsonObject> => send('PUT', `${nodes}/guest${subresource}`, { metadata: { name: 'guest' }, spec }, guest)
     await rejects(change({ podCIDR: taken, podCIDRs: [free] }), refusal)
-    await rejects(change({}), /node updates may not change podCIDR except from "" to valid/)
-    for (const kept of [await change({ podCIDR: free }), await change({ podCIDR: taken }, '/status')]) equal(stringIn(kept, 'spec', 'podCIDR'), free)
+    for (const kept of [await change({}), await change({ podCIDR: free }), await change({ podCIDR: taken }, '/status')]) equal(stringIn(kept, 'spec', 'podCIDR'), free)
   })
 })
