@@ -111,12 +111,16 @@ function linesOf(text: string, map: SourceMap, numberOf: (source: string) => num
 /** The file of a package that is loaded late. */
 const lateFile = (name: string): string => name.replaceAll(/\W+/g, '-').replace(/^-/, '')
 
+/** Large packages that only such sources import as are loaded late themselves: the script asks for each when one of these first runs. */
+const importedLate: readonly string[] = ['re2js', 'jsonpath-rfc9535']
+
 /** What is loaded late stays out of scripts, which are in memory as a whole: packages are modules, and no daemon needs the command's verbs. */
 const lateParts = (found: Map<string, string>): Plugin => ({
   name: 'late parts',
   setup: (build) => {
     build.onResolve({ filter: /^[^.]|\/verbs\/registry\.ts$/ }, ({ path, kind }) => {
-      if (kind !== 'dynamic-import' || isBuiltin(path) || isAbsolute(path)) return undefined
+      const isLate = kind === 'dynamic-import' || importedLate.includes(path)
+      if (!isLate || isBuiltin(path) || isAbsolute(path)) return undefined
       if (!path.startsWith('.')) found.set(lateFile(path), path)
       return { path: `./${lateFile(path)}.js`, external: true }
     })
