@@ -49,19 +49,19 @@ const ofWrites: readonly KnownDifference[] = [
     id: /^create Widget:apiVersion$/, sorts: ['warning'],
   },
   {
-    because: 'meant', inRecordings: true,
+    because: 'meant',
     reason: 'An Ingress that takes up a further host notes since when it has it.',
-    id: /^strategic-ingress/, ours: /shoal\.dev\/hosts-since/,
+    where: /^metadata\.annotations/, ours: /shoal\.dev\/hosts-since/,
   },
   {
     because: 'meant',
-    reason: 'Of the syntax errors of an expression Shoal names the first; the real parser goes on, and names those that follow from it.',
-    sorts: ['cause'], real: /Syntax error.*\\nERROR: .*Syntax error/, ours: /Syntax error/,
+    reason: 'Of the syntax errors of an expression Shoal names the first, in the words of its own parser; the real one goes on.',
+    sorts: ['cause'], real: /Syntax error/, ours: /Syntax error/,
   },
   {
     because: 'newer',
     reason: "1.34 names the namespace of a webhook's Service if its name is missing, and the other way round.",
-    id: /clientConfig\.service\.name(space)? = /, sorts: ['cause'], where: /clientConfig\.service\.name(space)?$/,
+    id: /clientConfig\.service\.name(space)? = /, sorts: ['cause'], where: /[cC]lientConfig\.service\.name(space)?$/,
   },
   {
     because: 'meant',
@@ -85,8 +85,8 @@ const ofWrites: readonly KnownDifference[] = [
   },
   {
     because: 'meant',
-    reason: 'A text of the wrong type is said to want a `string`, where Kubernetes names its own type for that text.',
-    sorts: ['message'], real: /cannot unmarshal/, alike: (text) => text.replaceAll(/(?<=of type \S*?)\b(?!resource\.)\w+\.\w+/g, 'string'),
+    reason: 'A value of the wrong type is said to want a plain type such as `string`, where Kubernetes has a name of its own for that.',
+    sorts: ['message'], real: /cannot unmarshal .* of type \S*\w\.\w+$/, alike: (text) => text.replace(/ of type \S+$/, ''),
   },
   {
     because: 'meant',
@@ -96,7 +96,7 @@ const ofWrites: readonly KnownDifference[] = [
   {
     because: 'meant',
     reason: 'An empty list is the same as none: nobody owns it.',
-    id: / = (empty|absent)$|^(csinode|endpointslice-bare)$/, where: /^metadata\.managedFields/, real: /^\{\}$|"f:(drivers|currentMetrics|devices|endpoints)":\{\}/, ours: /^$/,
+    id: / = (empty|absent)$|^(csinode|endpointslice-bare)$/, where: /^metadata\.managedFields/, real: /^\{\}$|"f:(drivers|currentMetrics|devices|endpoints|rules)":\{\}/, ours: /^$/,
   },
   {
     because: 'meant',
@@ -111,7 +111,7 @@ const ofWrites: readonly KnownDifference[] = [
   {
     because: 'meant',
     reason: 'An applied value that cannot be read is a bad request (400), and no error of the server (500) or a number that wraps around.',
-    id: / apply/, sorts: ['code'], real: /^500 failed to convert new object|-2147483648/, ours: /^400 /,
+    id: / apply/, sorts: ['code', 'refused'], ours: /^400 .*(cannot unmarshal|parsing time|quantit|base64)/,
   },
   {
     because: 'meant',
@@ -147,6 +147,16 @@ const ofWrites: readonly KnownDifference[] = [
     because: 'meant',
     reason: 'Tokens are for the audience that kubeadm sets, and last a year at most.',
     id: /^TokenRequest\/.* spec(\.audiences.*|\.expirationSeconds)? = /, sorts: ['object', 'warning'], ours: /cluster\.local|31536000/,
+  },
+  {
+    because: 'meant',
+    reason: 'A custom resource of the wrong type is not also told that its replicas cannot be read.',
+    id: /^Widget.* = wrong type$/, sorts: ['cause'], real: /accessor error|must be an object for an array/, ours: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: 'The faults in the status of a custom resource have their whole path.',
+    id: /^Widget\/\S+ \w+\/status /, sorts: ['cause'], alike: (text) => text.replace(/: status\.?(?=\S* in body)/, ': '),
   },
   {
     because: 'newer',
@@ -210,7 +220,7 @@ const ofPods: readonly KnownDifference[] = [
   {
     because: 'meant',
     reason: 'An empty list or map is the same as none, so it is not refused where none is right.',
-    id: /(ephemeralContainers\[\d+\]\.(ports|resizePolicy|restartPolicyRules)|spec\.overhead|\.policies) = empty$/,
+    id: /(ephemeralContainers\[\d+\]\.(ports|resizePolicy|restartPolicyRules)|spec\.overhead|\.policies)( = empty|(\[0\]|\.cpu) = absent)$/,
     sorts: ['cause', 'accepted'],
   },
   {
