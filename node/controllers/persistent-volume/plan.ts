@@ -93,7 +93,7 @@ function planNamed({ claim, named }: ClaimView): ClaimPlan {
   if (named.spec?.claimRef === undefined) {
     const wrong = mismatch(named, claim)
     if (wrong !== undefined) return pending(warn('VolumeMismatch', `Cannot bind to requested volume "${named.metadata.name}": ${wrong}`))
-    return { step: { kind: 'take', volume: named, chosen: false } }
+    return { step: { kind: 'take', volume: named, chosen: true } }
   }
   if (!isMeantFor(named, claim)) return pending(warn('FailedBinding', `volume "${named.metadata.name}" already bound to a different claim.`))
   return bindTo(claim, named, chosen)
