@@ -36,6 +36,7 @@ import type { OpenStreams } from '../team/open-streams.ts'
 import { addressOf, BodyTooLarge } from '../exchange.ts'
 import type { Exchange, Headers } from '../exchange.ts'
 import type { Connections } from './connections.ts'
+import { withDeprecation } from './deprecations.ts'
 import { impersonate } from './impersonation.ts'
 import { pour } from './long-answer.ts'
 import { PlainRefusal } from './plain-refusal.ts'
@@ -98,11 +99,12 @@ export class Front {
   }
 
   /** Serves one exchange to its end; never throws. */
-  async serve(exchange: Exchange): Promise<void> {
+  async serve(sent: Exchange): Promise<void> {
     const startMs = this.#deps.clock.bootMs()
-    const [path = '/', search = ''] = splitTarget(exchange.target)
+    const [path = '/', search = ''] = splitTarget(sent.target)
     const query = new URLSearchParams(search)
-    const info = requestInfo(exchange.method, path, query)
+    const info = requestInfo(sent.method, path, query)
+    const exchange = withDeprecation(sent, info)
     const auditor = isDashboard(path) ? undefined : this.#deps.auditing.auditor()
     const serving = auditor === undefined ? this.#guarded(exchange, { path, query, info, trail: undefined }) : this.#audited(auditor, exchange, { path, query, info })
     const code = await serving.catch((error: unknown) => {

@@ -12,6 +12,7 @@ import type { Answer, Call } from '../call.ts'
 import { findObject } from '../rest.ts'
 import type { Rest } from '../rest.ts'
 import { badRequest, conflict, invalid, notFound, serviceUnavailable } from '../status.ts'
+import { claimFields } from '../verbs/field-managers.ts'
 import { readWriteOptions } from '../verbs/write-options.ts'
 import { admitObject } from './admitting.ts'
 import type { Subresource, SubresourceDeps, SubresourceTarget } from './types.ts'
@@ -52,9 +53,10 @@ async function requestToken({ rest, tokens }: SubresourceDeps, call: Call, targe
   if (issued === undefined) throw serviceUnavailable('no peer that holds the key of service account tokens can be reached')
   const shownMs = isProjected ? rest.clock.wallMs() + seconds * 1000 : issued.expiresMs
   const spec: JsonObject = { audiences, expirationSeconds: seconds, boundObjectRef: objectOrNull(object) }
+  const claimed = claimFields(requestKind, undefined, { ...object, spec: { ...objectIn(object, 'spec'), expirationSeconds: askedSeconds } }, options, 'token', rest.clock.wallMs())
   const value: JsonObject = {
     kind: 'TokenRequest', apiVersion: 'authentication.k8s.io/v1',
-    metadata: { name, namespace, uid, creationTimestamp: timestamp(rest.clock.wallMs()) },
+    metadata: { ...metadataOf(claimed), name, namespace, uid, creationTimestamp: timestamp(rest.clock.wallMs()) },
     spec, status: { token: issued.token, expirationTimestamp: timestamp(shownMs) },
   }
   return { kind: 'value', code: 201, value, warnings: [...warnings, ...shortened] }
