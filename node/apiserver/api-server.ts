@@ -136,6 +136,7 @@ export class ApiServer implements Startable {
       openStreams: new OpenStreams({ ...common, authenticator, hasQuorum: () => deps.agreed.quorum() }),
       teamPaths: (call: Call) => answerTeamPath({ rest, authenticator, auditing }, call),
     }
+    const bearers = { verify: (token: string, audiences: readonly string[]) => authenticator.review(token, audiences) }
     const aggregation = new Aggregation({ rest, clock: deps.clock, certificate: deps.proxyCertificate })
     let documents: Promise<OpenApi> | undefined
     // Nothing in the daemon reads them, and they bring all texts of `kubectl explain` with them.
@@ -150,7 +151,7 @@ export class ApiServer implements Startable {
       nowMs: () => deps.clock.wallMs(),
       flags: options.flags ?? {},
     })
-    const handler = new Handler({ rest, isWorking: deps.isWorking, aggregation, images: deps.images, tokens: this.tokens, kubelets: deps.kubelets, paths, serverAddress: options.serverAddress, usage: new KubeletUsage({ kubelets: deps.kubelets, clock: deps.clock, logger: this.#logger }) })
+    const handler = new Handler({ rest, isWorking: deps.isWorking, aggregation, images: deps.images, tokens: this.tokens, bearers, kubelets: deps.kubelets, paths, serverAddress: options.serverAddress, usage: new KubeletUsage({ kubelets: deps.kubelets, clock: deps.clock, logger: this.#logger }) })
     const renderer = { storage: this.storage, nowMs: () => deps.clock.wallMs() }
     const room = new Room(deps.metrics)
     const connections = new Connections(room, deps.clock, deps.metrics)

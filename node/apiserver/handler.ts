@@ -1,5 +1,6 @@
 // The one handler of all requests: decides who may, finds what serves the request, and answers. HTTP and the in-process
 // transport both call it, so that a controller and kubectl are treated alike.
+import type { TokenReader } from '../identity/authentication.ts'
 import type { Tokens } from '../identity/tokens.ts'
 import { mastersGroup, nodeOf } from '../identity/users.ts'
 import type { User } from '../identity/users.ts'
@@ -44,6 +45,8 @@ export type ImageUploads = (call: Call, info: ResourceRequest) => Promise<Answer
 export interface HandlerDeps {
   readonly rest: Rest
   readonly tokens: Tokens
+  /** Knows all tokens that the API takes, for TokenReviews. */
+  readonly bearers: TokenReader
   readonly kubelets: KubeletConnections
   readonly paths: ServerPaths
   readonly serverAddress: string
@@ -137,7 +140,7 @@ export class Handler {
       if (call.method !== 'POST') throw methodNotAllowed()
       checkScope(review, info)
       if (review.namespaced && info.namespace === '') throw noSuchResource()
-      return createReview({ rest, tokens, nodeView: this.#nodeView }, call, review, info.namespace)
+      return createReview({ rest, tokens: this.#deps.bearers, nodeView: this.#nodeView }, call, review, info.namespace)
     }
     const measured = measuredKinds.find((one) => one.group === info.group && one.version === info.version && one.resource === info.resource)
     if (measured !== undefined) {
