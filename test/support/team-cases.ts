@@ -84,7 +84,7 @@ export const tokenCases = (): readonly TokenCases[] => [
       ],
       claimMappings: {
         username: { expression: 'claims.?nick.orValue(claims.email)' },
-        groups: { expression: 'claims.?roles.orValue("").split(",")' },
+        groups: { expression: 'claims.?roles.orValue("").split(",").map(role, role)' },
         uid: { claim: 'sub' },
         extra: [{ key: 'example.org/site', valueExpression: 'claims.?place.home__dash__town.orValue(null)' }, { key: 'example.org/groups', valueExpression: 'claims.groups' }],
       },
