@@ -49,7 +49,10 @@ function check(value: string, most: number, pattern: RegExp, rule: string): read
 }
 
 /** A DNS label after RFC 1123: names of namespaces, containers, volumes, hosts. */
-export const dnsLabel = (value: string): readonly string[] => check(value, labelMost, labelPattern, subdomainPattern.test(value) ? 'must not contain dots' : labelRule)
+export function dnsLabel(value: string): readonly string[] {
+  const hasOnlyDots = value.includes('.') && subdomainPattern.test(value)
+  return check(value, labelMost, labelPattern, hasOnlyDots ? 'must not contain dots' : labelRule)
+}
 
 /** The same as `dnsLabel`. */
 export const dotlessLabel = dnsLabel
