@@ -25,7 +25,7 @@ interface Lifecycle {
 
 const template = { metadata: { labels: { app: 'e2e' } }, spec: { containers: [{ name: 'c', image: 'busybox:1.36' }] } }
 const workload = { selector: { matchLabels: { app: 'e2e' } }, template }
-const conditions = (type: string): JsonObject => ({ conditions: [{ type, status: 'True', reason: 'E2E', message: 'Set from e2e test' }] })
+const conditions = (type: string): JsonObject => ({ conditions: [{ type, status: 'True', reason: 'E2E', message: 'Set from e2e test', lastTransitionTime: '2024-01-01T00:00:00Z' }] })
 const conditionStatus = [conditions('StatusPatched'), conditions('StatusUpdate')] as const
 const balanced = (ip: string, more: JsonObject = {}): JsonObject => ({ loadBalancer: { ingress: [{ ip, ...more }] } })
 
