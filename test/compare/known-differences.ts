@@ -24,7 +24,7 @@ export interface KnownDifference {
 /** Of all kinds, and of those that have few entries. */
 const ofWrites: readonly KnownDifference[] = [
   {
-    because: 'meant',
+    because: 'meant', inRecordings: true,
     reason: 'A patch that leaves no object of the kind is refused with what is wrong, and without a copy of the whole object.',
     sorts: ['cause'], where: /^patch$/, real: /^Invalid value: "(\{|map\[)/, ours: /^Invalid value: [a-z]/,
   },
@@ -96,7 +96,7 @@ const ofWrites: readonly KnownDifference[] = [
   {
     because: 'meant',
     reason: 'An empty list is the same as none: nobody owns it.',
-    id: / = (empty|absent)$|^(csinode|endpointslice-bare)$/, where: /^metadata\.managedFields/, real: /^\{\}$|"f:(drivers|currentMetrics|devices|endpoints|rules)":\{\}/, ours: /^$/,
+    id: / = (empty|absent)$|^(csinode|endpointslice-bare)$/, where: /^metadata\.managedFields/, real: /^\{\}$|"f:(drivers|currentMetrics|devices|endpoints|rules|limits)":\{\}/, ours: /^$/,
   },
   {
     because: 'meant',
@@ -157,6 +157,11 @@ const ofWrites: readonly KnownDifference[] = [
     because: 'meant',
     reason: 'The faults in the status of a custom resource have their whole path.',
     id: /^Widget\/\S+ \w+\/status /, sorts: ['cause'], alike: (text) => text.replace(/: status\.?(?=\S* in body)/, ': '),
+  },
+  {
+    because: 'meant',
+    reason: 'Conflicts with several managers come in the order of the message; in Kubernetes, in any.',
+    id: /apply/, sorts: ['order'], real: /^\./,
   },
   {
     because: 'newer',
@@ -220,7 +225,7 @@ const ofPods: readonly KnownDifference[] = [
   {
     because: 'meant',
     reason: 'An empty list or map is the same as none, so it is not refused where none is right.',
-    id: /(ephemeralContainers\[\d+\]\.(ports|resizePolicy|restartPolicyRules)|spec\.overhead|\.policies)( = empty|(\[0\]|\.cpu) = absent)$/,
+    id: /(ephemeralContainers\[\d+\]\.(ports|resizePolicy|restartPolicyRules)|spec\.overhead|\.policies)( = empty|(\[0\]|\.cpu) = absent)$|Autoscaler:spec\.behavior#6$/,
     sorts: ['cause', 'accepted'],
   },
   {
