@@ -31,10 +31,10 @@ export async function handleScale(rest: Rest, call: Call, definition: ResourceDe
     case 'GET': return readScale(rest, definition, namespace, name)
     case 'PUT': {
       const options = readWriteOptions(call, 'UpdateOptions')
-      const { object } = await readObject(call.body, scaleKind, options.fieldValidation)
+      const { object, warnings } = await readObject(call.body, scaleKind, options.fieldValidation)
       checkName(object, name)
-      const placed = placeInNamespace(object, definition, namespace)
-      return changeScale(rest, call, { definition, namespace, name, options }, () => Promise.resolve(placed))
+      const answer = await changeScale(rest, call, { definition, namespace, name, options }, () => Promise.resolve(object))
+      return answer.kind === 'value' ? { ...answer, warnings: [...warnings, ...answer.warnings ?? []] } : answer
     }
     case 'PATCH': {
       const patch = await readPatch(call)
@@ -59,7 +59,7 @@ async function changeScale(
   const answer = await changeObject(rest, call, {
     ...target, subresource: 'scale',
     make: async (old) => {
-      const scale = await wanted(scaleOf(definition, old))
+      const scale = placeInNamespace(await wanted(scaleOf(definition, old)), definition, target.namespace)
       checkName(scale, target.name)
       const replicas = numberIn(scale, 'spec', 'replicas') ?? 0
       // A custom resource says itself what its numbers may be.
