@@ -105,11 +105,11 @@ const placing: readonly (readonly [RegExp, string])[] = [
   [/volume node affinity/, 'Its volume lies on a Node that cannot take it: `shoal why node/NAME` says why.'],
   [/node affinity|node selector/, 'No Node has the labels that the Pod wants: change nodeSelector or affinity, or label a Node.'],
   [/unbound|persistentvolumeclaim/i, 'Its volume claim cannot be used yet: `shoal why pvc/NAME` says why.'],
-  [/didn't support|required features/, 'Upgrade kernel, container runtime or Shoal on a machine, or do without that feature.'],
   [/free ports/, 'Every Node has something on that host port already.'],
   [/support user namespaces/, 'A Node needs containerd 2.0, runc 1.2 and Linux 6.3 or later, and Shoal must run as root there. Or leave out hostUsers: false.'],
   [/support image volumes/, 'Install containerd 2.1 or later on a Node, or copy the files into an emptyDir in an init container.'],
   [/support supplementalGroupsPolicy/, 'Install containerd 2.0 or later on a Node, or leave out supplementalGroupsPolicy.'],
+  [/didn't support|required features/, 'Upgrade kernel, container runtime or Shoal on a machine, or do without that feature.'],
   [/unschedulable/, 'Nodes are cordoned: `kubectl uncordon` opens them again.'],
   [/pod affinity|anti-affinity|topology spread/, 'The rules about which Pods may be together leave no place: relax them, or add a machine.'],
 ]
