@@ -28,6 +28,7 @@ const meant: readonly (readonly [reason: string, place: RegExp])[] = [
   ['1.36 has no list type on what is no list', /properties (details|request|certificate) x-kubernetes-list-type$/],
   ['1.36 lists these values', /(properties (scope|reinvocationPolicy)|resource\.v1\.\S+ properties (source|allocationMode|effect)) enum$/],
   ['1.36 has this field', /PodCertificateProjection properties userAnnotations$/],
+  ['1.36 requires this field', /networking\.v1\.IPAddress required$/],
   ['there is one form in which objects are stored', /storageVersionHash$/],
 ]
 
