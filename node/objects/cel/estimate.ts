@@ -127,7 +127,7 @@ class Estimator {
     const over = this.of(range)
     const start = this.of(initial)
     const isList = over.held?.isList ?? this.#checked.typeOf(range).kind === 'list'
-    const inside = (part: string, size: Range | undefined): Facts => ({ size, path: over.path === undefined || over.path.length === 0 ? undefined : [...over.path, part] })
+    const inside = (part: string, size: Range | undefined): Facts => ({ size, path: [...over.path ?? [], part] })
     const key = inside(isList ? '@indices' : '@keys', over.held?.key)
     const value = inside(isList ? '@items' : '@values', over.held?.value)
     const names: readonly (readonly [string, Facts])[] = second === undefined ? [[first, isList ? value : key]] : [[first, key], [second, value]]
