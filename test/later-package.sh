@@ -4,10 +4,14 @@
 set -euo pipefail
 release=$1 package=$2
 cache=$(cd "$(dirname "$0")/.." && pwd)/.cache/$release
+mkdir -p "$cache"
+# Jobs that run side by side ask for the same package. An ordinary user may only read the folder.
+exec 9< "$cache"
+flock 9
 if [ ! -d "$cache/$package" ]; then
   work=$(mktemp -d)
   trap 'rm -rf "$work"' EXIT
-  mkdir -p "$cache" "$work/lists/partial" "$work/archives/partial"
+  mkdir -p "$work/lists/partial" "$work/archives/partial"
   echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${DEBIAN_MIRROR:-http://deb.debian.org/debian} $release main" > "$work/sources.list"
   apt=(apt-get -qq -o APT::Sandbox::User=root -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null -o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work")
   cd "$work"

@@ -3,7 +3,7 @@
 # an ordinary user runs this as root of a user namespace.
 set -eu
 jobs=$1 uid=$2
-set -- 'test/{tidy,protocol,contract,generate,golden,integration,bench,mutants,chaos,runner,node,sim}/**/*.test.ts' \
+set -- 'test/{tidy,protocol,contract,compare,generate,golden,integration,bench,mutants,chaos,runner,node,sim}/**/*.test.ts' \
   --ignore test/sim/seeds.test.ts --ignore test/integration/kubelet-containerd.test.ts --ignore 'test/node/**/*.long.test.ts'
 if [ "$uid" != 0 ]; then
   # A user namespace has no cgroups, neither for tests nor for Pods.

@@ -77,6 +77,7 @@ export class CelProblem extends Error {
 
 /** A message about a place, as the reference words it: the line, and a mark below. */
 export function problemAt(text: string, at: number, message: string): string {
+  if (text === '') return `ERROR: <input>:1:0: ${message}`
   const before = text.slice(0, at).split('\n')
   const column = [...before.at(-1) ?? ''].length
   const line = text.split('\n')[before.length - 1] ?? ''

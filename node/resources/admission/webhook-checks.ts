@@ -5,7 +5,7 @@ import { dns1035Label, dnsSubdomain } from '../../objects/names.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import { checkChoice, checkConditions, checkMatchPolicy, checkRule, checkSelectors } from './rule-checks.ts'
-import { validateClient } from './webhook-client.ts'
+import { validateClient } from '../webhook-client.ts'
 
 const reviewVersions = ['v1', 'v1beta1']
 const sideEffects = ['None', 'NoneOnDryRun']

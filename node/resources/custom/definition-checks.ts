@@ -10,7 +10,7 @@ import type {
 import type { JsonObject } from '../../objects/json.ts'
 import { dns1035Label, dnsSubdomain } from '../../objects/names.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
-import { validateClient } from '../admission/webhook-client.ts'
+import { validateClient } from '../webhook-client.ts'
 import { FieldErrors, goQuoted } from '../field-errors.ts'
 import type { ResourceDefinition } from '../types.ts'
 import { columnTypes } from './columns.ts'

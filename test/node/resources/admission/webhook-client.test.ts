@@ -1,7 +1,7 @@
 // Addresses of webhooks that a server refuses, in its words.
 import { deepEqual } from 'node:assert/strict'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { validateClient } from '../../../../node/resources/admission/webhook-client.ts'
+import { validateClient } from '../../../../node/resources/webhook-client.ts'
 import { FieldErrors } from '../../../../node/resources/field-errors.ts'
 
 function problems(client: JsonObject): readonly string[] {

@@ -1,10 +1,10 @@
 // Where a webhook is asked: at an address, or at a Service of the cluster. Of admission and of conversion alike.
 // Source: Kubernetes API reference, WebhookClientConfig; messages are the reference's.
-import { has, numberIn, objectIn, stringIn } from '../../objects/access.ts'
-import type { WebhookClientConfig } from '../../objects/generated/admissionregistration-v1.ts'
-import { dnsSubdomain, portNumber } from '../../objects/names.ts'
-import type { JsonOf } from '../../objects/typed-json.ts'
-import type { FieldErrors } from '../field-errors.ts'
+import { has, numberIn, objectIn, stringIn } from '../objects/access.ts'
+import type { WebhookClientConfig } from '../objects/generated/admissionregistration-v1.ts'
+import { dnsSubdomain, portNumber } from '../objects/names.ts'
+import type { JsonOf } from '../objects/typed-json.ts'
+import type { FieldErrors } from './field-errors.ts'
 
 const form = '; desired format: https://host[/path]'
 
