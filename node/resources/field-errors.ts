@@ -1,7 +1,6 @@
 // Collects what is wrong with an object, field by field, in the wording of the reference server. Values are printed as it
 // prints them: text in quotes, numbers bare, all else as JSON.
 import { isEqual } from '../objects/access.ts'
-import { formatQuantity, quantity } from '../objects/quantity.ts'
 import { findingsMost } from './limits.ts'
 import type { FieldError } from './types.ts'
 import type { Json } from '../objects/json.ts'
@@ -157,9 +156,3 @@ export function goStringMap(map: Json | undefined): string {
 
 /** A list of texts; `null` when it is empty. */
 export const goStrings = (values: readonly string[]): string => (values.length === 0 ? 'null' : goJson(values))
-
-/** An int or a percentage; 0 when it is missing. */
-export const goIntOrString = (value: Json | undefined): string => goJson(value ?? 0)
-
-/** A quantity in its canonical form, in quotes. */
-export const goQuantity = (text: string, _isTextKnown = true): string => goJson(formatQuantity(quantity(text)))

@@ -198,11 +198,6 @@ const ofPods: readonly KnownDifference[] = [
     id: /\/resize spec\.initContainers/, sorts: ['cause', 'accepted'], where: /^spec(\.initContainers\[\d+\])?$/,
   },
   {
-    because: 'newer',
-    reason: 'A missing name of a CSI driver is not also malformed.',
-    sorts: ['cause'], where: /\.csi\.driver$/, real: /^Invalid value: ""/, ours: /^$/,
-  },
-  {
     because: 'meant',
     reason: "The refusal of a change to a Job's template names the fields that changed, and does not print the template as a Go struct.",
     id: /\bJob[/:]/, sorts: ['cause'], where: /^spec\.template$/, real: /field is immutable$/, ours: /"changed: .*field is immutable$/,

@@ -1,7 +1,7 @@
 // What is wrong with the containers of a Pod, in the words of the reference server: names, images, ports, restarts, and what each
 // list of containers may not have. Variables, mounts, resources, probes and security have files of their own.
 import { has, isEqual, listIn, numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
-import { dotlessLabel, portName, portNumber } from '../../objects/names.ts'
+import { dnsLabel, portName, portNumber } from '../../objects/names.ts'
 import { checkWord, requireText } from '../field-checks.ts'
 import { validateEnvironment } from './environment.ts'
 import { probeFields, validateHandlers } from './handlers.ts'
@@ -75,7 +75,7 @@ function validateUniqueName(errors: FieldErrors, container: JsonOf<Container>, p
 }
 
 function validateCommon(errors: FieldErrors, container: JsonOf<Container>, path: string, { spec, volumes, claims }: PodFacts): void {
-  requireText(errors, `${path}.name`, stringIn(container, 'name'), dotlessLabel)
+  requireText(errors, `${path}.name`, stringIn(container, 'name'), dnsLabel)
   if (stringIn(container, 'image') === '') errors.required(`${path}.image`)
   errors.oneOf(`${path}.terminationMessagePolicy`, stringIn(container, 'terminationMessagePolicy'), messagePolicies)
   validatePorts(errors, container, path)

@@ -1,6 +1,6 @@
 // What is wrong with the variables of a container, in the words of the reference server.
 import { has, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
-import { configMapKey, dnsSubdomain, dotlessLabel, environmentName, maskTrailingDash } from '../../objects/names.ts'
+import { configMapKey, dnsLabel, dnsSubdomain, environmentName, maskTrailingDash } from '../../objects/names.ts'
 import { requireText } from '../field-checks.ts'
 import { backstepErrors } from '../storage/volume-sources.ts'
 import { validateFieldRef, validateResourceFieldRef } from './downward.ts'
@@ -51,7 +51,7 @@ function validateValueFrom(errors: FieldErrors, variable: JsonOf<EnvVar>, path: 
 
 function validateFileKeyRef(errors: FieldErrors, ref: JsonOf<FileKeySelector>, path: string): void {
   requireText(errors, `${path}.key`, stringIn(ref, 'key'), environmentName)
-  requireText(errors, `${path}.volumeName`, stringIn(ref, 'volumeName'), dotlessLabel)
+  requireText(errors, `${path}.volumeName`, stringIn(ref, 'volumeName'), dnsLabel)
   requireText(errors, `${path}.path`, stringIn(ref, 'path'), backstepErrors)
 }
 

@@ -1,7 +1,7 @@
 // What is wrong with where a Pod wants to run: tolerations, affinity, spreading, scheduling gates. In the words of the
 // reference server. Which Node is chosen is the scheduler's work.
 import { has, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
-import { dotlessLabel, labelValueErrors, qualifiedName } from '../../objects/names.ts'
+import { dnsLabel, labelValueErrors, qualifiedName } from '../../objects/names.ts'
 import { checkWord } from '../field-checks.ts'
 import { validateLabelSelector } from '../label-selectors.ts'
 import { validateNodeSelector, validateTerm } from '../node-selectors.ts'
@@ -100,7 +100,7 @@ export function validateAffinity(errors: FieldErrors, spec: JsonOf<PodSpec>, spe
     if (weight !== undefined) validateWeight(errors, weight.value, weight.path)
     validateLabelSelector(errors, objectIn(term, 'labelSelector'), `${path}.labelSelector`)
     validateLabelSelector(errors, objectIn(term, 'namespaceSelector'), `${path}.namespaceSelector`)
-    for (const name of stringsIn(term, 'namespaces')) errors.each(`${path}.namespace`, name, dotlessLabel(name))
+    for (const name of stringsIn(term, 'namespaces')) errors.each(`${path}.namespace`, name, dnsLabel(name))
     validateLabelKeys(errors, term, path)
     const key = stringIn(term, 'topologyKey')
     if (key === '') errors.required(`${path}.topologyKey`, 'can not be empty')

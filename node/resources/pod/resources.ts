@@ -1,7 +1,7 @@
 // What is wrong with what a container or a whole Pod requests and is limited to, and with its claims of devices.
 // Source: Kubernetes concepts, Resource management for Pods and containers; KEP-2837.
 import { has, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
-import { dnsSubdomain, dotlessLabel } from '../../objects/names.ts'
+import { dnsLabel, dnsSubdomain } from '../../objects/names.ts'
 import { specOutline } from '../../objects/pods/outline.ts'
 import { type Bound, containersTotal, isPodLevelResource, totalsOf } from '../../objects/pods/totals.ts'
 import { compareQuantities, formatQuantity, isWholeQuantity, parseQuantity, quantity, quantityUnits } from '../../objects/quantity.ts'
@@ -70,7 +70,7 @@ export function validateUsedClaims(errors: FieldErrors, resources: JsonOf<Resour
       continue
     }
     const used = requestsOf.get(name) ?? new Set()
-    if (request !== '' && !used.has('')) errors.each(`${own}.request`, request, dotlessLabel(request))
+    if (request !== '' && !used.has('')) errors.each(`${own}.request`, request, dnsLabel(request))
     if (used.has('') || (request === '' && used.size > 0)) errors.duplicate(own, name)
     else if (used.has(request)) errors.duplicate(own, `${name}/${request}`)
     requestsOf.set(name, used.add(request))
@@ -87,7 +87,7 @@ export function validatePodClaims(errors: FieldErrors, spec: JsonOf<PodSpec>, pa
     const own = `${path}.resourceClaims[${at}]`
     const name = stringIn(claim, 'name')
     if (names.has(name)) errors.duplicate(`${own}.name`, name)
-    else requireText(errors, `${own}.name`, name, dotlessLabel)
+    else requireText(errors, `${own}.name`, name, dnsLabel)
     if (name !== '') names.add(name)
     const sources = (['resourceClaimName', 'resourceClaimTemplateName'] as const).filter((source) => has(claim, source))
     const shown = goStruct(claim, { Name: '', ResourceClaimName: null, ResourceClaimTemplateName: null })

@@ -1,7 +1,7 @@
 // The status of a Pod as the API server takes it from kubelet and scheduler: what it carries over from the stored one, and what is
 // wrong with one. Source: the Kubernetes API reference, PodStatus; KEP-5067 (observed generations).
 import { has, listIn, mapItems, numberIn, objectIn, objectsIn, stringIn, withFields, withNumbers, withTexts } from '../../objects/access.ts'
-import { dnsSubdomain, dotlessLabel, qualifiedName } from '../../objects/names.ts'
+import { dnsLabel, dnsSubdomain, qualifiedName } from '../../objects/names.ts'
 import { ipWarnings, lenientAddress, validateIp } from '../address-checks.ts'
 import { checkWord, requireText } from '../field-checks.ts'
 import { validateAnnotationChanges } from './annotations.ts'
@@ -113,7 +113,7 @@ function validateExtendedClaim(errors: FieldErrors, spec: JsonOf<PodSpec>, statu
       const lists = 'spec.initContainers.resources.requests or spec.containers.resources.requests'
       errors.invalid(`${own}.resourceName`, resource, `must match the extended resource name of an entry in ${lists}`)
     }
-    errors.each(`${path}.requestName`, request, dotlessLabel(request))
+    errors.each(`${path}.requestName`, request, dnsLabel(request))
     const key = JSON.stringify([name, resource, request])
     if (seen.has(key)) for (const field of fields) errors.duplicate(`${own}.${field}`, stringIn(mapping, field))
     seen.add(key)

@@ -1,7 +1,7 @@
 // What is wrong with a Pod or with a template of Pods, in the words of the reference server. The order of the checks is
 // the order of the causes that a client sees. Source: the Kubernetes API reference, PodSpec.
 import { has, isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
-import { between, dnsSubdomain, dotlessLabel, tooLong } from '../../objects/names.ts'
+import { between, dnsLabel, dnsSubdomain, tooLong } from '../../objects/names.ts'
 import { isMirrorPod } from '../../objects/pods/references.ts'
 import { validateIp } from '../address-checks.ts'
 import { nameServersMost, searchDomainsMost } from '../limits.ts'
@@ -94,7 +94,7 @@ function validateSpec(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string, 
   validateNames(errors, spec, path, ['serviceAccountName', 'nodeName'], dnsSubdomain)
   const seconds = numberIn(spec, 'activeDeadlineSeconds')
   if (seconds !== undefined && (seconds < 1 || seconds > deadlineMost)) errors.invalid(`${path}.activeDeadlineSeconds`, seconds, between(1, deadlineMost))
-  validateNames(errors, spec, path, ['hostname', 'subdomain'], dotlessLabel)
+  validateNames(errors, spec, path, ['hostname', 'subdomain'], dnsLabel)
   validateTolerations(errors, spec, path)
   validateAliases(errors, spec, path)
   validateNames(errors, spec, path, ['priorityClassName', 'runtimeClassName'], dnsSubdomain)

@@ -2,7 +2,7 @@
 // for their form all the same. Those that PersistentVolumes have too are in ../storage/volume-sources.ts.
 import { has, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
-import { dnsSubdomain, dotlessLabel } from '../../objects/names.ts'
+import { dnsLabel, dnsSubdomain } from '../../objects/names.ts'
 import { quantity } from '../../objects/quantity.ts'
 import { requireFields, requireText } from '../field-checks.ts'
 import { validateAnnotations, validateLabels } from '../metadata.ts'
@@ -42,7 +42,7 @@ export function validateVolumes(errors: FieldErrors, spec: JsonOf<PodSpec>, path
     else validateSource(errors, volume, first, own, podName)
     for (const source of others) errors.forbidden(`${own}.${forbiddenAs.get(source) ?? source}`, 'may not specify more than 1 volume type')
     if (isInterfaceTooLong(objectIn(volume, 'iscsi'), name)) errors.invalid(`${own}.name`, name, interfaceTooLong)
-    requireText(errors, `${own}.name`, name, dotlessLabel)
+    requireText(errors, `${own}.name`, name, dnsLabel)
     if (known.has(name)) errors.duplicate(`${own}.name`, name)
     if (errors.count() === before) known.set(name, first ?? '')
     const claim = stringIn(volume, 'persistentVolumeClaim', 'claimName')

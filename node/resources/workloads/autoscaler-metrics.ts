@@ -1,7 +1,7 @@
 // What is wrong with the measures of an autoscaler and with the objects that it names. Whether they exist is not asked here; the
 // controller says it in a condition. Source: API reference, autoscaling/v2 MetricSpec.
 import { has, numberIn, objectIn, stringIn } from '../../objects/access.ts'
-import { dotlessLabel, pathSegment } from '../../objects/names.ts'
+import { dnsLabel, pathSegment } from '../../objects/names.ts'
 import { quantity } from '../../objects/quantity.ts'
 import { checkWord, requireText } from '../field-checks.ts'
 import { containerResourceErrors } from '../resource-names.ts'
@@ -57,7 +57,7 @@ function validateServed(errors: FieldErrors, metric: JsonOf<MetricSpec>, source:
 function validateUsage(errors: FieldErrors, metric: JsonOf<MetricSpec>, source: 'resource' | 'containerResource', path: string): void {
   const isOfContainer = source === 'containerResource'
   requireText(errors, `${path}.name`, stringIn(metric, source, 'name'), isOfContainer ? containerResourceErrors : () => [], 'must specify a resource name')
-  if (isOfContainer) requireText(errors, `${path}.container`, stringIn(metric, source, 'container'), dotlessLabel, 'must specify a container')
+  if (isOfContainer) requireText(errors, `${path}.container`, stringIn(metric, source, 'container'), dnsLabel, 'must specify a container')
   const target = objectIn(metric, source, 'target')
   validateTarget(errors, target, `${path}.target`)
   const [hasRate, hasValue] = [has(target, 'averageUtilization'), has(target, 'averageValue')]

@@ -1,6 +1,6 @@
 // Stateful sets: Pods with a number, a name and claims that stay theirs. Source: Kubernetes concepts, StatefulSets.
 import { has, isEqual, mapField, mapItems, numberIn, objectIn, objectsIn, stringIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
-import { dotlessLabel } from '../../objects/names.ts'
+import { dnsLabel } from '../../objects/names.ts'
 import { age, containerCells, name } from '../cells.ts'
 import { checkUnlessEmpty, checkWord } from '../field-checks.ts'
 import { defineKind } from '../kind.ts'
@@ -64,7 +64,7 @@ function validateFixed(errors: FieldErrors, spec: JsonOf<StatefulSetSpec>): void
   for (const [at, claim] of objectsIn(spec, 'volumeClaimTemplates').entries()) {
     validateClaimSpec(errors, objectIn(claim, 'spec'), `spec.volumeClaimTemplates[${at}].spec`)
   }
-  checkUnlessEmpty(errors, 'spec.serviceName', stringIn(spec, 'serviceName'), dotlessLabel)
+  checkUnlessEmpty(errors, 'spec.serviceName', stringIn(spec, 'serviceName'), dnsLabel)
 }
 
 const counts: Counts<keyof StatefulSetStatus> = {
@@ -114,7 +114,7 @@ export const statefulSets = defineKind({
   subresources: ['status', 'scale'],
   scale: { specReplicas: '.spec.replicas', statusReplicas: '.status.replicas', selector: '.spec.selector' },
   // Its name begins the host names of its Pods.
-  nameRule: dotlessLabel,
+  nameRule: dnsLabel,
   hasGeneration: true,
   defaults,
   prepare: (object, old) => (old === undefined ? mapField(object, 'status', (status) => withDefaults(status, { availableReplicas: 0 })) : object),

@@ -37,7 +37,7 @@ spec:
     subresources: {status: {}, scale: {specReplicasPath: .spec.replicas, statusReplicasPath: .status.replicas}}
     additionalPrinterColumns: [{name: Size, type: integer, jsonPath: .spec.replicas}]
     selectableFields: [{jsonPath: .colour}]
-    schema: {openAPIV3Schema: {type: object, properties: {colour: {type: string}}}}
+    schema: {openAPIV3Schema: {type: object, nullable: false, properties: {colour: {type: string}}}}
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
