@@ -1,8 +1,12 @@
 // An object that an earlier release accepted, and that is invalid today, stays usable; nobody can make a new one that way.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
+import type { UndoStep } from '../../../../node/base/control.ts'
 import { objectsIn, stringIn, withFields } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import { asNew } from '../../../../node/objects/returning/as-new.ts'
+import { systemClock } from '../../../../node/platform/clock.ts'
+import { act } from '../../../../node/undo/acting.ts'
+import type { UndoPlan } from '../../../../node/undo/undo-plan.ts'
 import { Server } from '../../../compare/server.ts'
 import { ApiFixture } from '../../../support/api-fixture.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -57,17 +61,19 @@ describe('apiserver / verbs / faults', function () {
     })
   }
 
-  it('what comes back is made or set back with a warning, if the daemon itself says that it was stored', async () => {
-    const stored = await storeInvalid('deployments', deployment(valid))
-    const said: string[] = []
-    const wasStored = (warnings: readonly string[]): void => void said.push(...warnings)
+  it('undo brings a faulty object back, or sets one back to it, with a note; nobody else can make it', async () => {
+    const stored = asNew(await storeInvalid('deployments', deployment(valid)))
+    const deps = { transport: fixture.transport(), clock: systemClock(), pathOf: () => `${apps}/deployments`, isThere: () => false }
+    const nothing: UndoPlan = { returns: [], revisions: [], removals: [], conflicts: [], going: [], left: [] }
+    const done: UndoStep[] = []
     await ways.update(deployment(valid))
-    await fixture.transport().send({ method: 'PUT', path, body: deployment(invalid), wasStored })
+    await act({ ...nothing, revisions: [{ object: stored, fields: [] }] }, deps, done)
     await server.must({ method: 'DELETE', path })
-    const making = { method: 'POST', path: `${apps}/deployments`, body: asNew(stored) } as const
-    await rejects(fixture.transport().send(making), /subdomain/)
-    await fixture.transport().send({ ...making, wasStored })
-    deepEqual(said.map((warning) => warning.split(':')[0]), ['spec.template.spec.subdomain', 'spec.template.spec.subdomain'])
+    await rejects(fixture.transport().send({ method: 'POST', path: `${apps}/deployments`, body: stored }), /subdomain/)
+    await act({ ...nothing, returns: [{ object: stored, uid: 'gone' }] }, deps, done)
+    const field = 'spec.template.spec.subdomain'
+    deepEqual(done.map(({ verb, error, note }) => [verb, error, note?.split(':')[0]]), [['change', undefined, field], ['create', undefined, field]])
+    equal(stringIn(await server.must({ method: 'GET', path }), 'spec', 'template', 'spec', 'subdomain'), invalid)
   })
 
   it('a client that names a faulty owner gets no excuse', async () => {
