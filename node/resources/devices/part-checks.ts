@@ -5,7 +5,7 @@ import { bindingConditionsMost, domainMostBytes, identifierMostBytes, poolNameMo
 import { isObject } from '../../objects/encoding.ts'
 import type { Device, ExactDeviceRequest } from '../../objects/generated/resource-v1.ts'
 import type { Json } from '../../objects/json.ts'
-import { dnsLabel, dnsSubdomain, dotlessLabel, labelValueErrors, qualifiedName } from '../../objects/names.ts'
+import { dnsLabel, dnsSubdomain, labelValueErrors, qualifiedName } from '../../objects/names.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { FieldErrors } from '../field-errors.ts'
 
@@ -43,7 +43,7 @@ export function validateBytes(errors: FieldErrors, path: string, text: string, m
 
 /** Checks the name of a request, a device or a counter. */
 export function validateLabel(errors: FieldErrors, path: string, text: string): void {
-  errors.each(path, text, dnsSubdomain(text).length === 0 ? dotlessLabel(text) : dnsLabel(text))
+  errors.each(path, text, dnsLabel(text))
 }
 
 /** Checks the name of a driver, which may have capitals. */
