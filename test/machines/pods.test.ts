@@ -7,12 +7,24 @@ import { isolationStories, Pods, resizeStories, resizesWholePod, siteRecipe, typ
 import { eventually } from '../support/eventually.ts'
 import { WholeMachines } from './whole-machines.ts'
 
+const patienceMs = 600_000
+
+/** Undefined if kubectl has not got to ask: it gives a handshake ten seconds, and an emulated machine that starts Pods may need more. */
+function unlessUnconnected(kubectl: () => string): string | undefined {
+  try {
+    return kubectl()
+  } catch (error) {
+    if (!String(error).includes('TLS handshake timeout')) throw error
+    return undefined
+  }
+}
+
 describe('machines / pods', () => {
   const machines = new WholeMachines()
   const stage: Stage = {
     node: 'm1',
-    patienceMs: 300_000,
-    kubectl: async (args, input) => machines.kubectl('m1')(args, input),
+    patienceMs,
+    kubectl: (args, input) => eventually('a connection to the API', () => unlessUnconnected(() => machines.kubectl('m1')(args, input)), patienceMs),
     inside: ({ metadata: { name = '' } }, script) => stage.kubectl(['exec', name, '-c', 'main', '--', 'sh', '-c', script]),
     outside: (script) => machines.run('m1', script),
     restartDaemon: async () => void stage.outside('systemctl restart shoal && until shoal status; do sleep 5; done'),
@@ -23,6 +35,7 @@ describe('machines / pods', () => {
     machines.offerPackages('forky', 'containerd', 'runc')
     await machines.startInstalled('m1', [busyboxRecipe, siteRecipe])
     machines.init('m1')
+    await eventually('the service account', async () => await stage.kubectl(['get', 'serviceaccount', 'default', '--ignore-not-found']) !== '', patienceMs)
   })
   after(() => machines.stop())
 
