@@ -54,9 +54,6 @@ export function dnsLabel(value: string): readonly string[] {
   return check(value, labelMost, labelPattern, hasOnlyDots ? 'must not contain dots' : labelRule)
 }
 
-/** The same as `dnsLabel`. */
-export const dotlessLabel = dnsLabel
-
 /** A DNS subdomain after RFC 1123: names of most objects. */
 export const dnsSubdomain = (value: string): readonly string[] => check(value, subdomainMost, subdomainPattern, subdomainRule)
 
