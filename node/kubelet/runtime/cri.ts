@@ -6,7 +6,7 @@ import { criCallTimeoutMs } from '../limits.ts'
 import { readDefinitions, RpcClient } from '../rpc.ts'
 import type { Call, CallRecorder } from '../rpc.ts'
 import { bytesOfText } from './byte-text.ts'
-import { withImageParts } from './image-parts.ts'
+import { withImageMounts } from './image-mounts.ts'
 import { mountedImagesAnnotation } from './types.ts'
 import type { CgroupDriver, ContainerConfig, ContainerCount, Labels, ProcessUser, Runtime, RuntimeContainer, RuntimeContainerStatus, RuntimeHandler, RuntimeImage, Sandbox } from './types.ts'
 
@@ -213,7 +213,7 @@ function containerCalls(call: Call): Pick<Runtime, 'listContainers' | 'usedImage
     createContainer: async (podSandboxId, config, sandbox) => {
       const create = async (made: ContainerConfig): Promise<string> =>
         (await call<{ containerId: string }>('CreateContainer', { podSandboxId, config: owned(withBytes(made)), sandboxConfig: owned(sandbox) })).containerId
-      return create(await withImageParts(call, config, create))
+      return create(await withImageMounts(call, config, create))
     },
     startContainer: async (id) => {
       await call('StartContainer', { id })
