@@ -19,9 +19,9 @@ const systemctlMs = 10_000
 /** Where systemd keeps what was set of a unit until the next boot. */
 const unitSettings = '/run/systemd/system.control'
 
-/** Systemd would undo what others write into its groups. */
+/** Systemd would undo what others write into its groups. Runtimes round the quotas of containers up to whole percents for it, and a Pod needs no less. */
 async function boundSlice(group: string, { cpuQuota, memoryBytes }: CgroupBounds): Promise<void> {
-  const cpu = cpuQuota === Infinity ? '' : `${(100 * cpuQuota) / cpuPeriodMicros}%`
+  const cpu = cpuQuota === Infinity ? '' : `${Math.ceil((100 * cpuQuota) / cpuPeriodMicros)}%`
   const memory = memoryBytes === Infinity ? 'infinity' : memoryBytes
   const { status, stderr } = await runCommand('systemctl', ['set-property', '--runtime', basename(group), `CPUQuota=${cpu}`, `MemoryMax=${memory}`], { timeoutMs: systemctlMs })
   if (status !== 0) throw limitsFailed.make({ reason: `systemd does not set the limits of the Pod: ${stderr.trim()}` })

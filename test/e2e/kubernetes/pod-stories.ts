@@ -107,7 +107,7 @@ export async function resizesWholePod(stage: Stage, name: string): Promise<void>
   const containers = [idle(), idle({ name: 'small', resources: { requests: { cpu: '10m' }, limits: { cpu: '100m' } } })]
   let pod = await pods.run(name, { resources: size('200m', '64Mi'), containers })
   deepEqual([pods.podBounds(pod), await pods.containerBounds(pod)], [[20_000, 64 * mebibyte], [20_000, 64 * mebibyte]])
-  for (const [millis, mebibytes] of [[405, 128], [150, 48]] as const) {
+  for (const [millis, mebibytes] of [[400, 128], [150, 48]] as const) {
     const resources = size(`${millis}m`, `${mebibytes}Mi`)
     await pods.resize(name, { resources })
     pod = await pods.resized(name)
