@@ -29,7 +29,7 @@ const copyOf = (extra: User['extra']): JsonObject | undefined =>
 export const certificateRequests: AdmissionPlugin = {
   name: 'CertificateApproval',
   handles: ({ operation, definition }) => operation !== 'delete' && definition.group === 'certificates.k8s.io' && definition.resource === 'certificatesigningrequests',
-  admit: async ({ operation, definition, subresource, name, object, user }, world) => {
+  admit: async ({ operation, definition, subresource, name, object, old, user }, world) => {
     if (operation === 'create') {
       const spec = objectIn(object, 'spec')
       await checkGroups(spec, (why) => forbidden(definition, name, why))
@@ -37,7 +37,8 @@ export const certificateRequests: AdmissionPlugin = {
     }
     const verb = subresource === 'approval' ? 'approve' : subresource === 'status' ? 'sign' : undefined
     if (verb === undefined) return object
-    const signer = stringIn(object, 'spec', 'signerName')
+    // The spec that was sent is not stored.
+    const signer = stringIn(old, 'spec', 'signerName')
     const may = [signer, `${signer.split('/')[0] ?? ''}/*`].some((one) =>
       authorize(user, { kind: 'resource', verb, group: definition.group, resource: 'signers', subresource: '', namespace: '', name: one }, world.rbac).allowed)
     if (!may) throw forbidden(definition, name, `user not permitted to ${verb} requests with signerName ${JSON.stringify(signer)}`)

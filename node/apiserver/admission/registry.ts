@@ -1,4 +1,5 @@
 // The admission plug-ins in the order in which they run. To add one is to add a file and a line here.
+import { stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { defaultIngressClass } from './default-ingress-class.ts'
 import { defaultTolerations } from './default-tolerations.ts'
@@ -31,6 +32,9 @@ const plugins: readonly AdmissionPlugin[] = [
   namespaceProtection, limitRanger, nodeRestriction, serviceAccount, defaultTolerations, priority, oneDefaultPriority, runtimeClass, defaultIngressClass, defaultStorageClass,
   claimResize, rbacEscalation, certificateRequests, podTopologyLabels, earlierPods,
 ]
+
+/** Those of them that protect. Webhooks and policies have the last word in the second round, so these see what that has left. */
+const guards: readonly AdmissionPlugin[] = [limitRanger, nodeRestriction, oneDefaultPriority, claimResize, rbacEscalation, certificateRequests]
 
 /** Those that only judge, and see the object as it would be stored. */
 const judges: readonly AdmissionPlugin[] = [
@@ -67,7 +71,7 @@ export async function mutate(request: AdmissionRequest, world: AdmissionWorld): 
   const rounds = new Rounds()
   let current = request
   const changed = (object: JsonObject): void => void (current = object === current.object ? current : { ...request, object })
-  for (;;) {
+  for (let isFirst = true; ; isFirst = false) {
     for (const plugin of plugins) {
       if (!plugin.handles(current)) continue
       const admitted = plugin.admit(current, world)
@@ -78,8 +82,15 @@ export async function mutate(request: AdmissionRequest, world: AdmissionWorld): 
       changed(await (await import('./policies/mutating.ts')).applyPolicies(current, world, rounds))
     }
     if (isConfigured('mutatingwebhookconfigurations', request, world)) changed(await (await webhooks()).askMutating(current, world, rounds))
-    if (!rounds.next(before, current.object)) return inSpokenRelease(current, world)
+    if (!rounds.next(before, current.object)) return inSpokenRelease(isFirst ? current : await guarded(current, world), world)
   }
+}
+
+/** The request as the guards leave it. A new object is judged under the name that it has by now. */
+async function guarded(request: AdmissionRequest, world: AdmissionWorld): Promise<AdmissionRequest> {
+  let current = request.operation === 'create' ? { ...request, name: stringIn(request.object, 'metadata', 'name') } : request
+  for (const guard of guards) if (guard.handles(current)) current = { ...current, object: await guard.admit(current, world) }
+  return current
 }
 
 /** Asks those that only judge about an object that is prepared and valid. Throws a Status when one refuses. */

@@ -59,8 +59,8 @@ async function create(rest: Rest, call: Call, creation: Creation, body: JsonObje
     warn: (text) => void said.push(text),
   })
   const mutated = await mutate(request(claimed), world)
-  // What admission added may lack defaults.
-  const whole = mutated === claimed ? claimed : completed(definition, mutated)
+  // What admission added may lack defaults. Rights and Pod Security are those of the path's namespace, so the object must not leave it.
+  const whole = mutated === claimed ? claimed : completed(definition, placeInNamespace(mutated, definition, namespace))
   const generated = metadataText(whole, 'name') === '' && metadataText(whole, 'generateName') !== ''
   for (let attempt = 1; ; attempt++) {
     const context = strategyContext(rest, 'create', '')
