@@ -39,7 +39,6 @@ import type { Connections } from './connections.ts'
 import { withDeprecation } from './deprecations.ts'
 import { impersonate } from './impersonation.ts'
 import { pour } from './long-answer.ts'
-import { PlainRefusal } from './plain-refusal.ts'
 import { labelsOf, RequestMetrics } from './request-metrics.ts'
 import { TimeLimit } from './time-limit.ts'
 import { warningHeaders } from './warnings.ts'
@@ -164,7 +163,7 @@ export class Front {
     trail?.authenticated(real)
     connections.known(connection, real)
     if (certificate !== undefined && certificate.isUnverified !== true) this.#requests.known(certificate.expiresMs - clock.wallMs())
-    const other = impersonate(real, { headers, path, query, info }, handler)
+    const other = impersonate(real, { headers, query, info }, handler)
     if (other !== undefined) trail?.impersonated(other.user, other.constraint)
     return { real, user: other?.user ?? real }
   }
@@ -302,10 +301,6 @@ export class Front {
 
   #refuse(exchange: Exchange, error: unknown, path: string, trail?: AuditTrail): number {
     if (exchange.signal().aborted) return 499
-    if (error instanceof PlainRefusal) {
-      exchange.respond(error.code, { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-options': 'nosniff' }, [new TextEncoder().encode(error.message)])
-      return error.code
-    }
     const refusal = this.#explain(error, path)
     const { status } = refusal
     trail?.refused(status)

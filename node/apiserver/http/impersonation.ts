@@ -9,7 +9,7 @@ import { dnsSubdomain } from '../../objects/names.ts'
 import { attributesOf } from '../access/authorizing.ts'
 import type { Handler } from '../handler.ts'
 import { decodeSegment, type RequestInfo, type ResourceRequest } from '../request-info.ts'
-import { PlainRefusal } from './plain-refusal.ts'
+import { badRequest } from '../status.ts'
 
 /** Whom somebody acts as. */
 export interface Impersonation {
@@ -21,7 +21,6 @@ export interface Impersonation {
 /** The request that is made in the other's name. */
 export interface Impersonating {
   readonly headers: IncomingHttpHeaders
-  readonly path: string
   readonly query: URLSearchParams
   readonly info: RequestInfo
 }
@@ -106,14 +105,11 @@ function completed(wanted: User, mode: Mode | undefined): User {
   return authenticated(mode?.endsWith('-node') === true ? { ...wanted, groups: [nodesGroup] } : wanted)
 }
 
-/** Whom the request wants to act as; undefined if nobody. Throws 403 unless `user` may. */
-export function impersonate(user: User, { headers, path, query, info }: Impersonating, handler: Pick<Handler, 'authorize'>): Impersonation | undefined {
+/** Whom the request wants to act as; undefined if nobody. Throws 403 unless `user` may, and 400 if it names no user. */
+export function impersonate(user: User, { headers, query, info }: Impersonating, handler: Pick<Handler, 'authorize'>): Impersonation | undefined {
   const wanted = wantedUser(headers)
   if (wanted === undefined) return undefined
-  if (wanted.name === '') {
-    const shown = wanted.groups.length > 0 ? `[{Group  ${wanted.groups[0]}    }]` : `[{UID  ${wanted.uid ?? ''}  authentication.k8s.io/v1  }]`
-    throw new PlainRefusal(500, `Internal Server Error: ${JSON.stringify(path)}: requested ${shown} without impersonating a user\n`)
-  }
+  if (wanted.name === '') throw badRequest(`requested ${JSON.stringify({ ...wanted, name: undefined })} without impersonating a user name`)
   const refusalOf = (requests: readonly RequestInfo[]): ApiError | undefined => {
     try {
       for (const one of requests) handler.authorize({ user, query: new URLSearchParams() }, one)

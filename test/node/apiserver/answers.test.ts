@@ -15,6 +15,7 @@ const gaps: { readonly [id: string]: string } = {
   'service proxy bad port': 'the Service of the recording was not there',
   'sar with name': 'a name on a review is ignored',
   'finalize with content': 'the recording holds placeholders for times',
+  ...Object.fromEntries(['', 'admin '].flatMap((who) => ['Group=g', 'Uid=5'].map((header) => [`${who}impersonate Impersonate-${header}`, '1.36 answers 400, not 500']))),
   'add finalizer while deleting': 'the mistake is named once, not twice, among the causes',
 }
 

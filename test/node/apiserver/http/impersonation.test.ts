@@ -42,6 +42,12 @@ describe('apiserver / http / impersonation', () => {
     match((await fixture.http('POST', selfReview, { headers, body: '{}', as: await fixture.user('plain', []) })).text, /cannot impersonate resource \\"userextras\/example\.org\/team/)
   })
 
+  it('groups, a uid or facts without a name are a bad request', async () => {
+    for (const header of ['impersonate-group', 'impersonate-uid', 'impersonate-extra-team']) {
+      match((await fixture.http('GET', '/api/v1/pods', { headers: { [header]: 'shop' } })).text, /shop.* without impersonating a user name".*"code":400/)
+    }
+  })
+
   it('constrained: only as whom, and only for what, the rules say', async () => {
     const identities = (verb: string, ...resources: readonly string[]): JsonObject => ({ apiGroups: ['authentication.k8s.io'], resources, verbs: [verb] })
     await allow('reader', { apiGroups: [''], resources: ['pods', 'secrets'], verbs: ['list'] })
