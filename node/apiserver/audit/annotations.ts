@@ -24,6 +24,14 @@ export function annotateAudit(key: string, value: string, level: AnnotationLevel
   current.getStore()?.annotate(key, value, level)
 }
 
+/** The server's own annotations lie under these. */
+const ownKeys = /^((authorization|audit|[\w.-]+\.admission)\.k8s\.io|pod-security\.kubernetes\.io)\//
+
+/** Adds what a policy or a webhook says, under a key that begins with its name. None speaks for the server, whose words are believed and never withheld. */
+export function annotateForOther(key: string, value: string): void {
+  if (!ownKeys.test(key)) annotateAudit(key, value)
+}
+
 /** The annotation that says whether the request was allowed. */
 export const decisionAnnotation = 'authorization.k8s.io/decision'
 

@@ -7,8 +7,6 @@ import type { Asked } from '../../objects/team/audit-policy.ts'
 /** Stands in place of what is not recorded. */
 export const withheld = '(withheld)'
 
-const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration'
-
 /** Whether what is sent or answered is a Secret or has a token. */
 export function isAboutSecrets(asked: Asked): boolean {
   if (asked.kind === 'path') return false
@@ -18,13 +16,16 @@ export function isAboutSecrets(asked: Asked): boolean {
 
 /** The value without the Secrets in it: of each only the type and the name stay. It is the same value if there are none. */
 export function withoutSecrets(value: Json): Json {
+  if (typeof value === 'string') return textWithoutSecrets(value)
   if (typeof value !== 'object' || value === null) return value
   if (!isObject(value)) {
     const items = value.map(withoutSecrets)
     return items.every((item, index) => item === value[index]) ? value : items
   }
   if (value['kind'] === 'Secret' && ['data', 'stringData', 'metadata'].some((field) => field in value)) return outlineOf(value)
-  const fields = Object.entries(value).map(([name, field = null]) => [name, name === lastApplied ? appliedWithoutSecrets(field) : withoutSecrets(field)] as const)
+  // The items of a list do not name their kind.
+  if (value['kind'] === 'SecretList' && 'items' in value) return { apiVersion: value['apiVersion'], kind: value['kind'], items: withheld }
+  const fields = Object.entries(value).map(([name, field = null]) => [name, withoutSecrets(field)] as const)
   return fields.every(([name, field]) => field === (value[name] ?? null)) ? value : Object.fromEntries(fields)
 }
 
@@ -33,8 +34,11 @@ function outlineOf({ apiVersion, kind, metadata }: JsonObject): JsonObject {
   return { apiVersion, kind, metadata: { name, namespace }, data: withheld }
 }
 
-/** The annotation repeats the whole object as a text. */
-const appliedWithoutSecrets = (text: Json): Json => (typeof text === 'string' && /"kind":\s*"Secret"/.test(text) ? withheld : text)
+/** kubectl's `last-applied-configuration` repeats the whole object as JSON. Other tools have such annotations too, and a patch may set one. */
+function textWithoutSecrets(text: string): string {
+  const hasSecret = /"kind":\s*"Secret(List)?"/.test(text) && /"(data|stringData)":/.test(text)
+  return hasSecret ? withheld : text
+}
 
 /** Annotations that cannot repeat anything of the object. Policies and webhooks may put into theirs what they like. */
 const harmless = /^(authorization\.k8s\.io|mutation\.webhook\.admission\.k8s\.io|failed-open\.\w+\.webhook\.admission\.k8s\.io)\//

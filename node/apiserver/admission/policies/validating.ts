@@ -5,7 +5,7 @@ import { objectsIn, stringIn, stringsIn } from '../../../objects/access.ts'
 import { policyCostMost } from '../../../objects/cel/limits.ts'
 import { typeOfValue } from '../../../objects/cel/values.ts'
 import type { JsonObject } from '../../../objects/json.ts'
-import { annotateAudit } from '../../audit/annotations.ts'
+import { annotateAudit, annotateForOther } from '../../audit/annotations.ts'
 import { forbidden } from '../../status.ts'
 import { evaluator, failureOf, holds } from '../conditions.ts'
 import type { Evaluate, Surroundings } from '../expression-values.ts'
@@ -72,7 +72,7 @@ class Verdict {
 
   /** Throws the denial, if there is one. */
   announce(): void {
-    for (const [key, values] of this.#annotations) annotateAudit(key, [...values].join(', '))
+    for (const [key, values] of this.#annotations) annotateForOther(key, [...values].join(', '))
     if (this.#denial === undefined) return
     const { text, reason } = this.#denial
     const refused = forbidden(this.#request.definition, this.#request.name, text, [{ message: text }])

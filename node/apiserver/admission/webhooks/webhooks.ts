@@ -8,7 +8,7 @@ import { isObject } from '../../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../../objects/json.ts'
 import { applyJsonPatch } from '../../../objects/patch/json.ts'
 import type { ResourceDefinition } from '../../../resources/types.ts'
-import { annotateAudit } from '../../audit/annotations.ts'
+import { annotateAudit, annotateForOther } from '../../audit/annotations.ts'
 import { formOf } from '../../bodies/body.ts'
 import { failure, forbidden, internalError } from '../../status.ts'
 import { callWebhook, webhookTarget } from '../../webhook-call.ts'
@@ -125,7 +125,7 @@ async function ask(webhook: JsonObject, request: AdmissionRequest, world: Admiss
     return undefined
   }
   const annotations = objectIn(response, 'auditAnnotations')
-  for (const key of Object.keys(annotations)) annotateAudit(`${name}/${key}`, stringIn(annotations, key))
+  for (const key of Object.keys(annotations)) annotateForOther(`${name}/${key}`, stringIn(annotations, key))
   for (const warning of stringsIn(response, 'warnings')) request.warn(warning)
   if (isTrue(response, 'allowed')) return response
   throw denied(name, objectIn(response, 'status'))

@@ -64,11 +64,16 @@ describe('cli / team / audit', () => {
     const admission = '/apis/admissionregistration.k8s.io/v1'
     const matchConstraints = { resourceRules: [{ apiGroups: [''], apiVersions: ['v1'], resources: ['secrets'], operations: ['DELETE'] }] }
     const quoting = { validations: [{ expression: 'false', messageExpression: 'string(oldObject.data.word)' }], auditAnnotations: [{ key: 'word', valueExpression: 'string(oldObject.data.word)' }] }
-    await bench.send('POST', `${admission}/validatingadmissionpolicies`, { metadata: { name: 'quoting' }, spec: { matchConstraints, ...quoting } })
-    await bench.send('POST', `${admission}/validatingadmissionpolicybindings`, { metadata: { name: 'quoting' }, spec: { policyName: 'quoting', validationActions: ['Deny', 'Audit'] } })
+    for (const name of ['quoting', 'authorization.k8s.io']) {
+      await bench.send('POST', `${admission}/validatingadmissionpolicies`, { metadata: { name }, spec: { matchConstraints, ...quoting } })
+      await bench.send('POST', `${admission}/validatingadmissionpolicybindings`, { metadata: { name }, spec: { policyName: name, validationActions: ['Deny', 'Audit'] } })
+    }
     await bench.send('POST', `${place}/secrets`, { ...secret, metadata: { name: 'door', annotations: applied } })
     await bench.send('POST', `${place}/configmaps`, secret)
     await bench.send('POST', `${place}/configmaps`, { metadata: { name: 'copy', annotations: applied } })
+    await bench.send('POST', `${place}/configmaps`, { kind: 'SecretList', items: [{ stringData: secret.stringData }] })
+    const annotating = JSON.stringify([{ op: 'add', path: '/metadata/annotations/original', value: JSON.stringify(secret) }])
+    await bench.api.http('PATCH', `${place}/configmaps/copy`, { headers: { 'content-type': 'application/json-patch+json' }, body: annotating })
     await bench.send('PUT', `${place}/secrets/door`, { ...secret, data: { word: `!${hidden}` } })
     const patches = { 'merge-patch+json': secret, 'json-patch+json': [{ op: hidden, path: `/data/${hidden}`, value: hidden }], 'apply-patch+yaml': secret }
     for (const [type, patch] of Object.entries(patches)) {
