@@ -52,4 +52,22 @@ describe('apiserver / subresources / token', () => {
     await made(`${place}/serviceaccounts`, { metadata: { name: 'other' } })
     match((await bench.send('POST', `${place}/serviceaccounts/other/token`, { spec: { boundObjectRef } })).text, /pod running with different serviceaccount name/)
   })
+
+  it("a guest gets those of a driver's inline and ephemeral volumes, the empty one too", async () => {
+    const drivers = { inline: [{ audience: 'vault' }, { audience: '' }], scratch: [{ audience: 'storage' }] }
+    for (const [name, tokenRequests] of Object.entries(drivers)) await made('/apis/storage.k8s.io/v1/csidrivers', { metadata: { name }, spec: { tokenRequests } })
+    const claimed = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1' } } }
+    const csi = { driver: 'scratch', volumeHandle: '2' }
+    await made('/api/v1/persistentvolumes', { metadata: { name: 'scratch' }, spec: { accessModes: claimed.accessModes, capacity: { storage: '1' }, csi } })
+    await made(`${place}/persistentvolumeclaims`, { metadata: { name: 'job-b' }, spec: { ...claimed, volumeName: 'scratch' } })
+    const volumes = [{ name: 'a', csi: { driver: 'inline' } }, { name: 'b', ephemeral: { volumeClaimTemplate: { spec: claimed } } }]
+    const spec = { nodeName: 'g1', automountServiceAccountToken: false, volumes, containers: [{ name: 'job', image: 'job' }] }
+    const pod = await made(`${place}/pods`, { metadata: { name: 'job' }, spec })
+    bench.api.guests.add('g1')
+    const as = await bench.api.user('system:node:g1', ['system:nodes'])
+    const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name: 'job', uid: stringIn(pod, 'metadata', 'uid') }
+    const answers = await Promise.all([[], ['vault'], ['storage'], ['bank']].map((audiences) =>
+      bench.api.http('POST', tokenPath, { as, body: JSON.stringify({ spec: { audiences, boundObjectRef } }) })))
+    deepEqual(answers.map(({ status }) => status), [201, 201, 201, 403])
+  })
 })
