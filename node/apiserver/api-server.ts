@@ -128,7 +128,7 @@ export class ApiServer implements Startable {
     this.storage = new Storage(deps)
     const rest = restOf(deps, this.storage, options)
     this.tokens = new Tokens({ clock: deps.clock, keys: deps.tokenKeys, sign: deps.signToken, random: deps.ids, uidOf: (kind, namespace, name) => uidOf(rest, kind, namespace, name) })
-    const common = { storage: this.storage, clock: deps.clock, logger: this.#logger, metrics: deps.metrics }
+    const common = { storage: this.storage, release: deps.release, clock: deps.clock, logger: this.#logger, metrics: deps.metrics }
     const authenticator = new Authenticator({ ...common, tokens: this.tokens, outdated: (certificate) => this.#outdated(certificate) })
     const auditing = this.#auditing = new Auditing({ ...common, place: deps.audit, uid: () => deps.ids.uid() })
     const team = {

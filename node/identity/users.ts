@@ -15,9 +15,8 @@ export const mastersGroup = 'system:masters'
 export const frontProxy = 'front-proxy-client'
 export const nodesGroup = 'system:nodes'
 
-/** Facts of a user: which credential he came with, the id of his personal kubeconfig, and the OpenID provider at which his session began. */
+/** Facts of a user: which credential he came with, and the OpenID provider at which his session began. */
 export const credentialFact = 'authentication.kubernetes.io/credential-id'
-export const kubeconfigFact = 'shoal.dev/kubeconfig'
 export const issuerFact = 'shoal.dev/issuer'
 
 /** The attribute of a certificate's subject that has the user's uid. */

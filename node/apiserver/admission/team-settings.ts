@@ -1,7 +1,7 @@
 // Guards the two ConfigMaps that say who gets into the cluster and what is audited. Whoever writes the first can let anybody in, and whoever
 // writes the second can act unseen, so the right to write ConfigMaps is not enough. What would not be honoured is refused.
 import { isAdministrator } from '../../identity/rbac.ts'
-import { has, isEqual, objectIn, stringIn } from '../../objects/access.ts'
+import { has, isEqual, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { auditSetting, authenticationSetting, type Read, settingsNamespace } from '../../objects/team/settings.ts'
 import { failure, forbidden } from '../status.ts'
@@ -24,6 +24,8 @@ export const teamSettings: AdmissionPlugin = {
     const name = nameOf(request)
     if (!isAdministrator(user, world.rbac)) throw forbidden(definition, name, 'only an administrator of the cluster may change this setting')
     if (operation === 'delete') return object
+    const isOwned = objectsIn(object, 'metadata', 'ownerReferences').length > 0
+    if (isOwned) throw forbidden(definition, name, 'this setting can have no owner: whoever may delete the owner could delete it')
     const isSame = old !== undefined && isEqual([old['data'], old['binaryData']], [object['data'], object['binaryData']])
     if (isSame) return object
     requireNewRelease(world, `the ConfigMap ${name}`)

@@ -7,12 +7,12 @@ import { auditSetting, teamPaths } from '../../objects/team/settings.ts'
 import type { Answer, Call } from '../call.ts'
 import { noSuchResource } from '../status.ts'
 import type { Storage } from '../storage.ts'
-import { StoredSetting } from '../team/stored-setting.ts'
+import { StoredSetting, type StoredSettingDeps } from '../team/stored-setting.ts'
 import type { Auditor } from './auditor.ts'
 import type { AuditPlace } from './desk.ts'
 import type { LogFiles } from './log-files.ts'
 
-export interface AuditingDeps {
+export interface AuditingDeps extends StoredSettingDeps {
   /** Undefined for a server that has nowhere to keep a log. */
   readonly place: AuditPlace | undefined
   readonly storage: Pick<Storage, 'store' | 'decodeOnce'>
@@ -30,7 +30,7 @@ export class Auditing {
   constructor(deps: AuditingDeps) {
     this.#deps = deps
     const { place } = deps
-    this.#setting = place === undefined ? undefined : new StoredSetting(deps.storage.store, auditSetting.name, async (data) => {
+    this.#setting = place === undefined ? undefined : new StoredSetting(deps, auditSetting.name, async (data) => {
       const [{ Auditor }, { auditSettingOf }, files] = await Promise.all([import('./auditor.ts'), import('./setting.ts'), this.#logFiles(place)])
       return new Auditor({ ...deps, files }, await auditSettingOf(data, deps.logger))
     })

@@ -6,15 +6,15 @@ import type { Metrics } from '../../base/metrics.ts'
 import { ApiError } from '../../client/errors.ts'
 import { authenticate, type ClientCertificate, type Credentials } from '../../identity/authentication.ts'
 import { tokenIssuer, type Tokens } from '../../identity/tokens.ts'
-import { anonymousUser, authenticated, issuerFact, kubeconfigFact, type User } from '../../identity/users.ts'
-import { authenticationSetting } from '../../objects/team/settings.ts'
+import { anonymousUser, authenticated, issuerFact, type User } from '../../identity/users.ts'
+import { authenticationSetting, kubeconfigFact } from '../../objects/team/settings.ts'
 import { serviceUnavailable, unauthorized } from '../status.ts'
 import type { Storage } from '../storage.ts'
 import { isPersonalToken, Kubeconfigs, personOf } from './kubeconfigs.ts'
 import type { SignIn } from './sign-in-setting.ts'
-import { StoredSetting } from './stored-setting.ts'
+import { StoredSetting, type StoredSettingDeps } from './stored-setting.ts'
 
-export interface AuthenticatorDeps {
+export interface AuthenticatorDeps extends StoredSettingDeps {
   readonly tokens: Pick<Tokens, 'verify'>
   readonly storage: Pick<Storage, 'store' | 'commit' | 'fresh'>
   /** Why a certificate that is valid counts no more; undefined if it does. */
@@ -53,7 +53,7 @@ export class Authenticator {
   constructor(deps: AuthenticatorDeps) {
     this.#deps = deps
     this.kubeconfigs = new Kubeconfigs(deps.storage)
-    this.#setting = new StoredSetting(deps.storage.store, authenticationSetting.name, async (data) => {
+    this.#setting = new StoredSetting(deps, authenticationSetting.name, async (data) => {
       const { signInOf } = await import('./sign-in-setting.ts')
       return this.#last = await signInOf(deps, data, this.#last)
     })

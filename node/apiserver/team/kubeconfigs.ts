@@ -2,8 +2,8 @@
 // the token back. The records are no objects of the API: neither undo nor a restore can bring one back, and no key of the cluster signs them.
 import { createHash, randomBytes } from 'node:crypto'
 import type { Write } from '../../../protocol/message/transaction.ts'
-import { authenticated, credentialFact, kubeconfigFact, type User } from '../../identity/users.ts'
-import { kubeconfigGroup } from '../../objects/team/settings.ts'
+import { authenticated, credentialFact, type User } from '../../identity/users.ts'
+import { kubeconfigFact, kubeconfigGroup } from '../../objects/team/settings.ts'
 import type { Storage } from '../storage.ts'
 import { kubeconfigsMost } from './limits.ts'
 

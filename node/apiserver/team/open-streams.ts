@@ -2,7 +2,8 @@
 // so it also notices an end by the clock, and a state that was replaced as a whole.
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
-import { kubeconfigFact, type User } from '../../identity/users.ts'
+import type { User } from '../../identity/users.ts'
+import { kubeconfigFact } from '../../objects/team/settings.ts'
 import { type Authenticator, mayLapse } from './authenticator.ts'
 import { cutOffMostMs, standingCheckMs } from './limits.ts'
 

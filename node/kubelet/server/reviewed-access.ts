@@ -7,6 +7,7 @@ import type { Clock } from '../../base/clock.ts'
 import type { Client } from '../../client/client.ts'
 import { subjectAccessReviews, tokenReviews } from '../../client/resource-types.ts'
 import type { UserInfo } from '../../objects/generated/authentication-v1.ts'
+import { kubeconfigFact } from '../../objects/team/settings.ts'
 import { accessAllowedMs, accessAnswers, accessRefusedMs, tokenKnownMs } from '../limits.ts'
 import { attributesOf, isAllowed, isMachine, valuesOf } from './access.ts'
 import type { Access, AccessQuestion, AccessRefusal, CertificateSubject, MachineRefusal } from './access.ts'
@@ -60,7 +61,10 @@ export class ReviewedAccess implements Access {
     if (known !== undefined) return known
     const { status } = await this.#deps.client.resource(tokenReviews).create({ metadata: {}, spec: { token } })
     // A refusal is not remembered: the token may be newer than this peer's copy of the state.
-    return status?.authenticated === true && status.user !== undefined ? this.#remember(this.#users, digest, status.user, tokenKnownMs) : undefined
+    if (status?.authenticated !== true || status.user === undefined) return undefined
+    // A personal kubeconfig ends at once when it is taken back.
+    const isPersonal = status.user.extra?.[kubeconfigFact] !== undefined
+    return isPersonal ? status.user : this.#remember(this.#users, digest, status.user, tokenKnownMs)
   }
 
   async #isGranted({ username, uid, groups, extra }: UserInfo, verb: string, subresource: string): Promise<boolean> {

@@ -10,6 +10,9 @@ export const authenticationSetting = { name: 'shoal-authentication', file: 'conf
 /** Has an audit Policy. */
 export const auditSetting = { name: 'shoal-audit', file: 'policy.yaml', megabytes: 'megabytes' } as const
 
+/** Where the state has the ConfigMap with this name. */
+export const settingKey = (name: string): string => `/registry/core/configmaps/${settingsNamespace}/${name}`
+
 /** A setting as it was read, or all that is wrong with it. */
 export type Read<Value> = { readonly value: Value } | { readonly problems: readonly string[] }
 
@@ -18,6 +21,9 @@ export const teamPaths = { users: '/shoal/users', audit: '/shoal/audit', oidc: '
 
 /** Everybody who comes with one personal kubeconfig is in this group. Its role is bound to the group, so it ends with that kubeconfig. */
 export const kubeconfigGroup = (id: string): string => `shoal:kubeconfig:${id}`
+
+/** The fact of such a user that has the id of his kubeconfig. */
+export const kubeconfigFact = 'shoal.dev/kubeconfig'
 
 /** A personal kubeconfig lasts at most this long; who asks for more is refused. */
 export const kubeconfigMostSeconds = 366 * 86_400

@@ -3,11 +3,12 @@
 // raised. A level never falls. A transaction that needs one carries it as a condition, and a peer that does not know the agreed one does not run.
 // So a newer build announces its level only after it has run for a while: if it does not, its machine returns to the one before.
 import type { PeerId } from '../../../protocol/base/ids.ts'
-import type { Condition, Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
+import type { Condition, Transaction, TransactionResult, Write } from '../../../protocol/message/transaction.ts'
 import { featureLevelKey } from '../../../protocol/state/rows.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
-import { newestRelease, type Release, releaseAt } from '../../base/releases.ts'
+import { newestRelease, type Release, releaseAt, speaks } from '../../base/releases.ts'
+import { auditSetting, authenticationSetting, settingKey } from '../../objects/team/settings.ts'
 import type { StateReader } from '../../store/types.ts'
 import { featureLevelUnknown, noAgreement } from '../errors.ts'
 import { levelSettleMs, levelTimeoutMs } from '../limits.ts'
@@ -40,6 +41,15 @@ export function agreedRelease(store: StateReader): () => Release {
 
 /** Holds against a change of the agreed level: what was decided by it is refused when it was raised meanwhile. */
 export const levelUnchanged = (store: StateReader): Condition => unchanged(store, featureLevelKey)
+
+/**
+ * The keys of the settings that begin to count when the level rises from `agreed` to `level`. Earlier releases have not guarded these
+ * ConfigMaps, so whoever has left one there would become an administrator by it.
+ */
+function unguardedKeys(agreed: number, level: number): readonly string[] {
+  const hasSettings = (at: number): boolean => speaks({ release: releaseAt(at) }, '1.36')
+  return hasSettings(level) && !hasSettings(agreed) ? [authenticationSetting, auditSetting].map(({ name }) => settingKey(name)) : []
+}
 
 export class FeatureLevels {
   readonly #deps: FeatureLevelsDeps
@@ -116,15 +126,19 @@ export class FeatureLevels {
     const announced = new Map(rows.map((row) => [row.key.slice(levelsPrefix.length), parseNumber(row.value) ?? 0]))
     const level = planLevel(agreedLevel(store), members, announced)
     if (level === undefined) return
+    const unguarded = unguardedKeys(agreedLevel(store), level)
+    const deleted = unguarded.filter((key) => store.get(key) !== undefined)
     // Nobody may have joined since, and nobody may have come back as an older build.
     const result = await commit({
       conditions: [
         levelUnchanged(store),
         { kind: 'limit', prefix: peersPrefix, limit: members.length },
         ...rows.map((row): Condition => ({ kind: 'version', key: row.key, version: row.revision })),
+        ...unguarded.map((key) => unchanged(store, key)),
       ],
-      writes: [putJson(featureLevelKey, level)],
+      writes: [putJson(featureLevelKey, level), ...deleted.map((key): Write => ({ kind: 'delete', key }))],
     }, levelTimeoutMs)
+    if (result.kind === 'applied' && deleted.length > 0) logger.warn('ConfigMaps of an earlier release had the names of settings, and were deleted', { keys: deleted })
     logger.info('the feature level was raised', { featureLevel: level, outcome: result.kind })
   }
 }

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import { cutOffMostMs, standingCheckMs } from '../../../../node/apiserver/team/limits.ts'
 import { OpenStreams } from '../../../../node/apiserver/team/open-streams.ts'
 import { silentLogger } from '../../../../node/base/logger.ts'
-import { kubeconfigFact } from '../../../../node/identity/users.ts'
+import { kubeconfigFact } from '../../../../node/objects/team/settings.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('apiserver / team / open streams', () => {

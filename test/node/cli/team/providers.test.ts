@@ -116,5 +116,8 @@ describe('cli / team / providers', () => {
     await setUp()
     for (const path of [`${settings}/shoal-authentication`, settings]) equal((await bench.api.http('DELETE', path, { as })).status, 403)
     match(await bench.shoal('oidc', 'config'), /AuthenticationConfiguration/)
+    const body = JSON.stringify({ metadata: { ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'other', uid: '1' }] } })
+    const owned = await bench.api.http('PATCH', `${settings}/shoal-authentication`, { headers: { 'content-type': 'application/merge-patch+json' }, body })
+    match(owned.text, /can have no owner/)
   })
 })

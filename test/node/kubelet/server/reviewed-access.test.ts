@@ -3,6 +3,7 @@ import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { createClient } from '../../../../node/client/client.ts'
 import type { ApiRequest } from '../../../../node/client/types.ts'
 import { ReviewedAccess } from '../../../../node/kubelet/server/reviewed-access.ts'
+import { kubeconfigFact } from '../../../../node/objects/team/settings.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 /** What either question has in it. */
@@ -29,6 +30,7 @@ describe('kubelet / server / reviewed access', () => {
     const { token, user, groups, resourceAttributes: right } = question.spec
     if (path.endsWith('/tokenreviews')) {
       asked.push(`whose is ${token}`)
+      if (token === 'personal') return { ...question, status: { authenticated: true, user: { username: 'ann', extra: { [kubeconfigFact]: ['1'] } } } }
       return { ...question, status: token === 'good' ? { authenticated: true, user: { username: 'prometheus', groups: ['monitoring'] } } : { user: {}, error: 'invalid bearer token' } }
     }
     const wanted = `${right?.verb} ${right?.resource}/${right?.subresource} ${right?.name}`
@@ -56,6 +58,11 @@ describe('kubelet / server / reviewed access', () => {
     equal(await refusal({ authorization: 'bearer good' }), undefined)
     deepEqual(asked, ['whose is good', 'may prometheus of monitoring get nodes/metrics n1'])
     equal(await refusal({ ...holder, kind: 'statsSummary' }), '403 Forbidden (user=prometheus, verb=get, resource=nodes, subresource(s)=[stats])')
+  })
+  it('asks each time about the token of a personal kubeconfig, which may have been taken back', async () => {
+    const person = { authorization: 'Bearer personal' }
+    deepEqual([await refusal(person), await refusal(person)], [undefined, undefined])
+    equal(asked.filter((question) => question === 'whose is personal').length, 2)
   })
   it('is content with either of two rights', async () => {
     equal(await refusal({ ...holder, kind: 'pods' }), undefined)
