@@ -112,7 +112,7 @@ describe('apiserver / admission / webhooks', () => {
     const pods = '/api/v1/namespaces/default/pods'
     await fixture.transport().send({ method: 'POST', path: pods, body: { metadata: { name: 'p' }, spec: { containers: [{ name: 'c', image: 'i' }] } } })
     await register('validating', '/judge', { rules: [{ operations: ['CREATE', 'CONNECT'], apiGroups: [''], apiVersions: ['v1'], resources: ['pods/attach', 'pods/exec', 'pods/eviction', 'pods/binding'] }] })
-    await fixture.transport().send({ method: 'POST', path: `${pods}/p/binding`, body: { target: { kind: 'Node', name: 'n1' } } })
+    await fixture.transport().send({ method: 'POST', path: `${pods}/p/binding`, body: { metadata: { name: 'p' }, target: { kind: 'Node', name: 'n1' } } })
     answers['/judge'] = () => ({ allowed: false, status: { message: 'not here' } })
     match((await fixture.kubectl.run(['attach', 'p', '-i'])).stderr, /admission webhook "judge.example.com" denied the request: not here/)
     match((await fixture.kubectl.run(['exec', 'p', '--', 'ls', '-l'])).stderr, /not here/)
