@@ -126,15 +126,14 @@ export class FeatureLevels {
     const announced = new Map(rows.map((row) => [row.key.slice(levelsPrefix.length), parseNumber(row.value) ?? 0]))
     const level = planLevel(agreedLevel(store), members, announced)
     if (level === undefined) return
-    const unguarded = unguardedKeys(agreedLevel(store), level)
-    const deleted = unguarded.filter((key) => store.get(key) !== undefined)
+    // They need no condition, which a witness could not check: all peers refuse to make one by now.
+    const deleted = unguardedKeys(agreedLevel(store), level).filter((key) => store.get(key) !== undefined)
     // Nobody may have joined since, and nobody may have come back as an older build.
     const result = await commit({
       conditions: [
         levelUnchanged(store),
         { kind: 'limit', prefix: peersPrefix, limit: members.length },
         ...rows.map((row): Condition => ({ kind: 'version', key: row.key, version: row.revision })),
-        ...unguarded.map((key) => unchanged(store, key)),
       ],
       writes: [putJson(featureLevelKey, level), ...deleted.map((key): Write => ({ kind: 'delete', key }))],
     }, levelTimeoutMs)
