@@ -151,11 +151,10 @@ export class DeviceBinder {
 
   /** The Pod's status leads its kubelet to the claim for its extended resources. What an earlier attempt has written there goes. */
   async #tellExtended(pod: Pod, status: NonNullable<Pod['status']>['extendedResourceClaimStatus']): Promise<void> {
-    if (status !== undefined || pod.status?.extendedResourceClaimStatus !== undefined) await this.#patchStatus(pod, { extendedResourceClaimStatus: status ?? null })
-  }
-
-  async #patchStatus({ metadata: { name = '', namespace, uid } }: Pod, status: object): Promise<void> {
-    await this.#deps.client.resource(pods).patch(name, namespace, { metadata: { uid }, status }, { subresource: 'status' })
+    if (status === undefined && pod.status?.extendedResourceClaimStatus === undefined) return
+    const { name = '', namespace, uid } = pod.metadata
+    const patch = { metadata: { uid }, status: { extendedResourceClaimStatus: status ?? null } }
+    await this.#deps.client.resource(pods).patch(name, namespace, patch, { subresource: 'status' })
   }
 
   /** Resolves when the binding conditions of all devices hold. */
@@ -163,8 +162,6 @@ export class DeviceBinder {
     if (this.#waitsUntil(pod, claims) === undefined) return
     const message = `waiting for binding conditions for device on node ${node.metadata.name}`
     this.#deps.events.event(referenceTo(pods, pod), 'Normal', 'BindingConditionsPending', message)
-    // Autoscalers of Nodes, and the next scheduler, see by it where the Pod will go.
-    await this.#patchStatus(pod, { nominatedNodeName: node.metadata.name })
     for (let untilMs = this.#waitsUntil(pod, claims); untilMs !== undefined; untilMs = this.#waitsUntil(pod, claims)) {
       await this.#nextChange(untilMs - this.#deps.clock.wallMs())
     }
