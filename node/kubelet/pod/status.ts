@@ -55,9 +55,13 @@ function stateOf(view: PodView, context: StatusContext, target: NamedContainer, 
   return { waiting: { reason: creating, ...(message === undefined ? {} : { message }) } }
 }
 
+/** Images may name larger ids of users and groups, and the API would refuse the whole status for one. */
+const reportedIdMost = 2 ** 31 - 1
+
 function userOf(container: RuntimeContainerStatus | undefined): Pick<ContainerStatus, 'user'> {
   if (container?.user === undefined) return {}
   const { uid, gid, supplementalGroups } = container.user
+  if (Math.max(uid, gid, ...supplementalGroups) > reportedIdMost) return {}
   return { user: { linux: { uid, gid, ...(supplementalGroups.length === 0 ? {} : { supplementalGroups }) } } }
 }
 

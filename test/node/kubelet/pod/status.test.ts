@@ -28,6 +28,12 @@ describe('kubelet / pod / status', () => {
     const [main] = status.containerStatuses ?? []
     deepEqual([status.phase, status.podIP, main?.ready, main?.started, main?.containerID], ['Running', '10.244.0.5', true, true, 'containerd://c-main-0'])
   })
+  it('tells as whom a container runs, unless the API would refuse the whole status for an id', () => {
+    const told = (uid: number, ...supplementalGroups: readonly number[]): unknown =>
+      statusOf(makeView({ sandboxes, containers: [makeContainer({ user: { uid, gid: 2, supplementalGroups } })] })).containerStatuses?.[0]?.user
+    deepEqual(told(1, 3), { linux: { uid: 1, gid: 2, supplementalGroups: [3] } })
+    deepEqual([told(4_294_967_294), told(1, 3, 2 ** 31)], [undefined, undefined])
+  })
   it('shows why a container waits, and how the one before ended', () => {
     const view = makeView({ sandboxes, containers: [ended(1, 1000)], crashes: new Map([['main', 2]]) })
     const [main] = statusOf(view).containerStatuses ?? []
