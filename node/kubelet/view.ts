@@ -1,6 +1,6 @@
 // What is known of one Pod when it is looked at: its sandboxes and containers in the runtime, what probes say of them, and
 // which errors its last attempts met. Plain values, so that planning and status are functions of them.
-import type { Container, EphemeralContainer, Pod, PodSpec, ResourceRequirements } from '../objects/generated/core-v1.ts'
+import type { Container, ContainerStatus, EphemeralContainer, Pod, PodSpec, ResourceRequirements } from '../objects/generated/core-v1.ts'
 import type { RuntimeContainerStatus, Sandbox } from './runtime/types.ts'
 import { assert, required } from '../../protocol/base/assert.ts'
 
@@ -142,4 +142,10 @@ export const nothingRuns = (view: PodView): boolean => view.containers.every((ea
 /** The sandboxes and containers of one Pod with their states, as text to compare; empty if it has none. */
 export function runtimeSummary({ sandboxes, containers }: { readonly sandboxes: readonly Sandbox[]; readonly containers: readonly Pick<RuntimeContainerStatus, 'id' | 'state'>[] }): string {
   return [...sandboxes.map(({ id, ready }) => `${id} ${ready}`), ...containers.map(({ id, state }) => `${id} ${state}`)].sort().join('\n')
+}
+
+/** What the Pod's status says of the container with this id of the runtime; undefined if it tells of another by now, or of none yet. */
+export function reportOf({ status }: Pod, containerId: string): ContainerStatus | undefined {
+  const statuses = [...status?.initContainerStatuses ?? [], ...status?.containerStatuses ?? []]
+  return statuses.find(({ containerID }) => containerID?.endsWith(`://${containerId}`))
 }

@@ -17,6 +17,7 @@ import { failureCode } from '../../platform/failures.ts'
 import { nodeUnable, runtimeError, volumeFailed } from '../errors.ts'
 import { resyncMs, syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
 import { evictions } from '../metrics.ts'
+import { oneByOne } from '../one-by-one.ts'
 import { probeAttempt } from '../probes/handlers.ts'
 import { probedContainers } from '../probes/probed.ts'
 import { Prober } from '../probes/prober.ts'
@@ -43,7 +44,7 @@ import { PodTimes } from './times.ts'
 import { identityOf, newestContainer, readySandbox, runtimeSummary, specOf } from '../view.ts'
 import type { Eviction, PodView, Refusal } from '../view.ts'
 
-export interface WorkerDeps extends EndingDeps, Omit<ResizerDeps, keyof EndingDeps | 'onResized'>, Pick<RemainsDeps, 'userRanges'> {
+export interface WorkerDeps extends EndingDeps, Omit<ResizerDeps, keyof EndingDeps | 'restart' | 'onResized'>, Pick<RemainsDeps, 'userRanges'> {
   readonly client: Client
   readonly clock: Clock
   readonly logger: Logger
@@ -106,7 +107,7 @@ export class PodWorker {
     this.#attempts = new Attempts(deps.clock)
     this.#times = new PodTimes(deps, pod)
     this.#remains = new Remains(deps)
-    this.#resizer = new Resizer({ ...deps, onResized: () => { this.#refreshedMs = -Infinity } })
+    this.#resizer = new Resizer({ ...deps, restart: (id) => this.#restarts.add(id), onResized: () => { this.#refreshedMs = -Infinity } })
     this.#refreshedMs = deps.clock.bootMs()
     this.#observer = new Observer(deps.runtime, identityOf(pod).uid)
     this.#status = new StatusWriter({ ...deps, onPod: (newer) => this.update(newer) }, pod)
@@ -272,9 +273,10 @@ export class PodWorker {
       this.#dirty = true
       return
     }
-    if (plan.end !== undefined && !this.#isFreed) {
-      await this.#deps.devices.release(this.#pod)
-      await this.#remains.free(view, plan.end)
+    const { end } = plan
+    if (end !== undefined && !this.#isFreed) {
+      // The disk first: a driver of devices may hang, or be away because that is full.
+      await oneByOne([() => this.#remains.free(view, end), () => this.#deps.devices.release(this.#pod)], (step) => step())
       this.#isFreed = true
     }
     await this.#remains.removeOldSandboxes(view)

@@ -1,10 +1,10 @@
 // Which containers of a Pod are probed, and how. Pure.
-import type { Container, ContainerStatus, Pod, Probe } from '../../objects/generated/core-v1.ts'
+import type { Container, Pod, Probe } from '../../objects/generated/core-v1.ts'
 import { isPodReady } from '../../objects/pods/lifecycle.ts'
 import type { RuntimeContainerStatus } from '../runtime/types.ts'
 import { hasLiteralProbes } from '../spec/container-notes.ts'
 import { expand } from '../spec/expansion.ts'
-import { containersOf } from '../view.ts'
+import { containersOf, reportOf } from '../view.ts'
 import type { Probed } from './prober.ts'
 
 /** As in Kubernetes, commands of probes know only the values that stand in `env` itself: one that comes from elsewhere is empty. */
@@ -21,8 +21,7 @@ function withExpandedProbes(container: Container): Container {
 
 /** What an earlier daemon has said of this very container. Whoever called the Pod unready since then has the last word. */
 function verdictsOf(pod: Pod, containerId: string): Pick<Probed, 'hasStarted' | 'wasReady'> {
-  const statuses: readonly ContainerStatus[] = [...pod.status?.initContainerStatuses ?? [], ...pod.status?.containerStatuses ?? []]
-  const told = statuses.find(({ containerID }) => containerID?.endsWith(`://${containerId}`))
+  const told = reportOf(pod, containerId)
   return { hasStarted: told?.started === true, wasReady: told?.ready === true && isPodReady(pod) }
 }
 

@@ -5,7 +5,7 @@ import { podCondition, priorityOf } from '../../objects/pods/lifecycle.ts'
 import { type Amounts, amountsOf, specRequests } from '../../objects/pods/requests.ts'
 import type { ContainerCount, RuntimeContainer } from '../runtime/types.ts'
 import { amountsText, qosClass, resizable, shortageMessage } from '../spec/resources.ts'
-import { containersOf, type PendingResize, type Size, specOf } from '../view.ts'
+import { containersOf, type PendingResize, type PodView, reportOf, type Size, specOf } from '../view.ts'
 import { enforcedSize } from './size.ts'
 
 /** A Pod that has a place on the node. The two are the same object unless it wants another size. */
@@ -97,6 +97,15 @@ export function planActuation(pod: Pod, actuated: Size, running: readonly Runtim
     return amountsText(resources, names) !== amountsText(actuated.containers[name], names)
   }
   return { toUpdate: all.filter((each) => !needsRestart(each)), toRestart: all.filter(needsRestart) }
+}
+
+/**
+ * The containers that have ended while they were to restart for their new size. They start again however they ended: the daemon that
+ * stopped them may be gone, and with it its reason.
+ */
+export function endedForResize({ pod, containers }: PodView, actuated: Size): readonly Resized[] {
+  const wasRunning = (id: string): boolean => reportOf(pod, id)?.state?.running !== undefined
+  return planActuation(pod, actuated, containers.filter(({ id, state }) => state === 'exited' && wasRunning(id))).toRestart
 }
 
 const memoryLimit = (resources: ResourceRequirements | undefined): number => amountsOf(resources?.limits).get('memory') || Infinity

@@ -15,7 +15,7 @@ import { containerResources } from '../spec/resources.ts'
 import { identityOf, type PodView, type Size } from '../view.ts'
 import type { Allocation, Allocations } from './allocations.ts'
 import { tellResize } from './events.ts'
-import { type Actuation, loweredLimits, memoryInTheWay, planActuation } from './plan.ts'
+import { type Actuation, endedForResize, loweredLimits, memoryInTheWay, planActuation } from './plan.ts'
 import { enforcedSize, withSize } from './size.ts'
 
 /** What a resize changes. */
@@ -27,6 +27,8 @@ export interface ResizerDeps {
   readonly podCgroups: Pick<PodCgroups, 'bound'>
   /** Undefined where there are none: there a resize changes only what is counted. */
   readonly cgroups: CgroupAbilities | undefined
+  /** The container with this id must start again, however it has ended. */
+  readonly restart: (containerId: string) => void
   /** A resize is complete. */
   readonly onResized: () => void
 }
@@ -75,6 +77,7 @@ export class Resizer {
     if (isOver || this.#failure?.aim !== aim.allocated) this.#failure = undefined
     if (isOver || aim.actuated === undefined) return view
 
+    for (const { id } of endedForResize(view, aim.actuated)) this.#deps.restart(id)
     const running = view.containers.filter(({ state }) => state === 'running')
     const actuation = planActuation(view.pod, aim.actuated, running)
     const { actuated } = await this.#attempt(view.pod, aim, aim.actuated, actuation)

@@ -178,6 +178,19 @@ describe('kubelet / devices / claims', () => {
     await bench.until('the end', 'p', (pod) => pod?.status?.phase === 'Succeeded', 200)
   })
 
+  it('frees the disk of an ended Pod without waiting for its driver, which may need that room to come back', async () => {
+    const driver = await startDriver()
+    addClaim('c')
+    await addPod('p', 'c', { restartPolicy: 'Never', volumes: [{ name: 'scratch', emptyDir: {} }] })
+    await bench.ready('p')
+    const volumes = join(bench.folder, 'data/pods', (await bench.pod('p'))?.metadata.uid ?? '', 'volumes')
+    equal(existsSync(volumes), true)
+    driver.before = () => Promise.reject(new Error('busy'))
+    bench.runtime.endContainer('main', 1)
+    await told('FailedUnprepareDynamicResources')
+    equal(existsSync(volumes), false)
+  })
+
   it('gives a device to nobody else while it is prepared for a Pod that was deleted by force', async () => {
     const driver = await startDriver()
     addClaim('old')

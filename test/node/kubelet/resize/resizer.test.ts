@@ -60,6 +60,25 @@ describe('kubelet / resize / resizer', () => {
     deepEqual([[...bench.runtime.configs.values()].at(-1)?.linux.resources?.memoryLimitInBytes, resizing(await bench.pod('web'))], [32 * 1024 ** 2, []])
   })
 
+  it('does not take a container for done that an earlier daemon has stopped for its new size', async () => {
+    const spec = (memory: string): Partial<PodSpec> =>
+      ({ containers: ['main', 'done'].map((name) => named(name, { ...restartsForMemory, resources: size('500m', memory) })) })
+    await run('job', { ...spec('64Mi'), restartPolicy: 'OnFailure' })
+    bench.runtime.endContainer('done', 0)
+    await bench.until('its end', 'job', (pod) => pod?.status?.containerStatuses?.[1]?.state?.terminated !== undefined, 200)
+    bench.runtime.failures.set('stopContainer', 'it takes its time')
+    await resize('job', spec('128Mi'))
+    await bench.restart(async () => {
+      bench.runtime.failures.clear()
+      bench.runtime.endContainer('main', 0)
+    })
+    await bench.until('the restart', 'job', (pod) => {
+      equal(pod?.status?.phase, 'Running')
+      return main(pod)?.restartCount === 1 && resizing(pod).length === 0
+    })
+    equal(starts(), 3)
+  })
+
   it('resizes sidecars and an init container that runs, and starts later ones with their new size', async () => {
     const spec = (cpu: string): Partial<PodSpec> =>
       ({ ...sized(cpu), initContainers: [named('side', { restartPolicy: 'Always', resources: size(cpu) }), named('first', { resources: size(cpu) })] })
