@@ -23,5 +23,7 @@ export function containerSizeStatus({ resizeInProgress }: PodView, { name, resou
 export function podSizeStatus({ pod, resizeInProgress }: PodView): Reported {
   const spec = specOf(pod)
   const resources = resizeInProgress === undefined ? spec.resources : resizeInProgress.actuated.pod
-  return { ...allocatedOf(listOf(podTotals({ spec }, 'requests'))), ...(resources === undefined ? {} : { resources }) }
+  // Whoever counts the Pod adds its overhead to this.
+  const requests = podTotals({ spec: { ...spec, overhead: undefined } }, 'requests')
+  return { ...allocatedOf(listOf(requests)), ...(resources === undefined ? {} : { resources }) }
 }

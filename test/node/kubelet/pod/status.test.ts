@@ -1,6 +1,7 @@
 // The status that the API shows of a Pod: phases, container states, conditions (Kubernetes documentation, Pod Lifecycle).
 import { deepEqual, equal } from 'node:assert/strict'
 import type { PodStatus } from '../../../../node/objects/generated/core-v1.ts'
+import { podRequests } from '../../../../node/objects/pods/requests.ts'
 import { planPod } from '../../../../node/kubelet/pod/plan.ts'
 import { podStatus, sameStatus } from '../../../../node/kubelet/pod/status.ts'
 import type { PodView } from '../../../../node/kubelet/view.ts'
@@ -33,6 +34,10 @@ describe('kubelet / pod / status', () => {
       statusOf(makeView({ sandboxes, containers: [makeContainer({ user: { uid, gid: 2, supplementalGroups } })] })).containerStatuses?.[0]?.user
     deepEqual(told(1, 3), { linux: { uid: 1, gid: 2, supplementalGroups: [3] } })
     deepEqual([told(4_294_967_294), told(1, 3, 2 ** 31)], [undefined, undefined])
+  })
+  it('says what is allocated so that the overhead of a Pod with resources of its own counts once', () => {
+    const pod = makePod({ resources: { requests: { cpu: '1' } }, overhead: { cpu: '250m' } })
+    equal(podRequests({ ...pod, status: statusOf(makeView({ pod })) }).get('cpu'), 1250)
   })
   it('shows why a container waits, and how the one before ended', () => {
     const view = makeView({ sandboxes, containers: [ended(1, 1000)], crashes: new Map([['main', 2]]) })
