@@ -83,7 +83,7 @@ describe('apiserver / in process', () => {
 
   it('server-side apply makes or changes, whatever others do to the object meanwhile', async () => {
     const apply = (manager: string): Promise<unknown> =>
-      api.send({ method: 'PATCH', path: `${path}/raced`, contentType: 'application/apply-patch+yaml', query: { fieldManager: manager }, body: configMap('raced') })
+      api.send({ method: 'PATCH', path: `${path}/raced`, contentType: 'application/apply-patch+yaml', query: { fieldManager: manager }, body: { apiVersion: 'v1', kind: 'ConfigMap', ...configMap('raced') } })
     /** What another peer does just before the next write of this one. */
     const meanwhile = (act: () => Promise<unknown>): void => {
       const { agreed } = fixture
@@ -289,7 +289,8 @@ describe('apiserver / in process', () => {
     const leases = (namespace: string): string => `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases`
     const csiNodes = '/apis/storage.k8s.io/v1/csinodes'
     for (const path of [leases('kube-node-lease'), csiNodes]) {
-      const of = (name: string): object => ({ metadata: { name }, spec: path === csiNodes ? { drivers: [] } : {} })
+      const type = path === csiNodes ? { apiVersion: 'storage.k8s.io/v1', kind: 'CSINode' } : { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease' }
+      const of = (name: string): object => ({ ...type, metadata: { name }, spec: path === csiNodes ? { drivers: [] } : {} })
       await api.send({ method: 'POST', path, body: of('n9') })
       await kubelet.send({ method: 'PATCH', path: `${path}/n7`, contentType: 'application/apply-patch+yaml', query: { fieldManager: 'kubelet' }, body: of('n7') })
       await rejects(kubelet.send({ method: 'POST', path, body: of('n8') }), isApiError(403, 'Forbidden'))

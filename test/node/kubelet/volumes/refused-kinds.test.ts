@@ -11,8 +11,8 @@ describe('kubelet / volumes / refused kinds', () => {
     const persistent = makeVolume('pv', { rbd: { image: 'i', monitors: [] } })
     equal(refusedKind({ pod, volume: { name: 'v', persistentVolumeClaim: { claimName: 'c' } }, persistent }), 'persistent volumes of kind rbd are not supported on this node: install the CSI driver rbd.csi.ceph.com, and make the volume one of kind csi')
   })
-  it('or what else helps, if anything does', () => {
+  it('or what else helps', () => {
     equal(refusedKind({ pod, volume: { name: 'v', gitRepo: { repository: 'r' } } }), 'volumes of kind gitRepo are not supported on this node: clone into an emptyDir in an init container')
-    equal(refusedKind({ pod, volume: { name: 'v', flocker: {} } }), 'volumes of kind flocker are not supported on this node')
+    equal(refusedKind({ pod, volume: { name: 'v', flocker: {} } }), 'volumes of kind flocker are not supported on this node: install a CSI driver, and make the volume one of kind csi')
   })
 })
