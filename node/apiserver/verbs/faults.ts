@@ -23,8 +23,8 @@ export interface Written {
 
 /** Throws 422 for faults that are new; answers a warning for each of the others. */
 export async function checkFaults(rest: Rest, call: Call, written: Written): Promise<readonly string[]> {
-  const { definition, object, old, context } = written
-  const found = definition.validate(object, old, context)
+  const { definition, object } = written
+  const found = faultsOfWrite(written)
   if (found.length === 0) return []
   // A full list is cut off, and a new fault might be among those that are left out.
   const fresh = found.length >= findingsMost ? found : await freshFaults(rest, call, written, found)
@@ -36,12 +36,26 @@ export async function checkFaults(rest: Rest, call: Call, written: Written): Pro
   return warnings
 }
 
+/** The stored object may lack a default that came later. That the write fills it in changes nothing, not even of what is immutable. */
+function faultsOfWrite({ definition, object, old, context }: Written): readonly FieldError[] {
+  const found = definition.validate(object, old, context)
+  if (found.length === 0 || old === undefined || definition.form !== undefined) return found
+  const withDefaults = definition.validate(object, definition.defaults(old), context)
+  return withDefaults.length < found.length ? withDefaults : found
+}
+
+/** All that is wrong with a stored object. The checks of an update pass over what has not changed, so it is judged as a new one too. */
+function faultsOfStored({ definition, context }: Written, stored: JsonObject): readonly FieldError[] {
+  const unchanged = definition.validate(stored, stored, context)
+  const asNew = context.subresource === '' ? definition.validate(stored, undefined, { ...context, operation: 'create' }) : []
+  return [...unchanged, ...besides(asNew, unchanged)]
+}
+
 async function freshFaults(rest: Rest, call: Call, written: Written, found: readonly FieldError[]): Promise<readonly FieldError[]> {
-  const { definition, object, old, context } = written
+  const { definition, object, old } = written
   // The rules of a custom resource are its author's, who has said which of them an update may leave broken.
   if (definition.form !== undefined) return found
-  const faultsOf = (stored: JsonObject): readonly FieldError[] => definition.validate(stored, stored, context)
-  if (old !== undefined) return besides(found, call.wasStored === undefined ? faultsOf(old) : faultsOf(object))
+  if (old !== undefined) return besides(found, faultsOfStored(written, call.wasStored === undefined ? old : object))
   if (call.wasStored !== undefined) return found.filter(({ field }) => field === 'metadata.name')
   if (call.isInProcess !== true || call.user.name !== controllersUser) return found
   const inherited = new Set((await faultsOfMakers(rest, written)).map(wherever))

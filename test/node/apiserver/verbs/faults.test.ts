@@ -7,7 +7,7 @@ import { asNew } from '../../../../node/objects/returning/as-new.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { act } from '../../../../node/undo/acting.ts'
 import type { UndoPlan } from '../../../../node/undo/undo-plan.ts'
-import { Server } from '../../../compare/server.ts'
+import { type Answer, Server } from '../../../compare/server.ts'
 import { ApiFixture } from '../../../support/api-fixture.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { startControllers } from '../../../support/fixture-controllers.ts'
@@ -34,12 +34,17 @@ describe('apiserver / verbs / faults', function () {
     await fixture.stop()
   })
 
+  async function rewriteStored(key: string, text: string, replacement: string): Promise<void> {
+    const stored = Buffer.from(fixture.agreed.store.get(key)?.value ?? []).toString()
+    ok(stored.includes(text))
+    const value = Buffer.from(stored.replaceAll(text, replacement))
+    await fixture.agreed.commit({ conditions: [], writes: [{ kind: 'put', key, value, terminating: false }] })
+  }
+
   /** Makes a valid object, and spoils it in the store. */
   async function storeInvalid(resource: string, body: JsonObject): Promise<JsonObject> {
     await server.must({ method: 'POST', path: `${apps}/${resource}`, body })
-    const key = `/registry/apps/${resource}/default/web`
-    const value = Buffer.from(Buffer.from(fixture.agreed.store.get(key)?.value ?? []).toString().replaceAll(valid, invalid))
-    await fixture.agreed.commit({ conditions: [], writes: [{ kind: 'put', key, value, terminating: false }] })
+    await rewriteStored(`/registry/apps/${resource}/default/web`, valid, invalid)
     return server.must({ method: 'GET', path: `${apps}/${resource}/web` })
   }
 
@@ -60,6 +65,32 @@ describe('apiserver / verbs / faults', function () {
       equal((await server.send({ method: 'DELETE', path })).code, 200)
     })
   }
+
+  /** Makes a Pod, and changes its text in the store. */
+  async function storePod(spec: JsonObject, text: string, replacement: string): Promise<void> {
+    await server.must({ method: 'POST', path: `${core}/pods`, body: { metadata: { name: 'web', finalizers: ['example.com/hold'] }, spec } })
+    await rewriteStored('/registry/core/pods/default/web', text, replacement)
+  }
+
+  const patchPod = (body: JsonObject): Promise<Answer> =>
+    server.send({ method: 'PATCH', path: `${core}/pods/web`, body, contentType: 'application/strategic-merge-patch+json' })
+
+  it('a faulty Pod gets another image and loses its gates, but gets no new fault', async () => {
+    await storePod({ ...podSpec(valid), schedulingGates: [{ name: 'wait' }] }, valid, invalid)
+    const { code, warnings } = await patchPod({ spec: { containers: [{ name: 'web', image: 'web:2' }], schedulingGates: null } })
+    equal(code, 200)
+    match(warnings.join(), /^spec\.subdomain: .*kept as it was stored/)
+    const refused = await patchPod({ spec: { containers: [{ name: 'web', image: ' web:3' }] } })
+    deepEqual(objectsIn(refused.body, 'details', 'causes').map(({ field }) => field), ['spec.containers[0].image'])
+  })
+
+  it('a default that came later is no change of what is fixed', async () => {
+    const volumes = [{ name: 'model', image: { reference: 'model:1' } }]
+    await storePod({ ...podSpec(valid), volumes }, ',"pullPolicy":"IfNotPresent"', '')
+    equal((await patchPod({ spec: { volumes: [{ name: 'model', image: { pullPolicy: 'Never' } }] } })).code, 422)
+    const { code, warnings } = await patchPod({ metadata: { finalizers: null } })
+    deepEqual([code, warnings], [200, []])
+  })
 
   it('undo brings a faulty object back, or sets one back to it, with a note; nobody else can make it', async () => {
     const stored = asNew(await storeInvalid('deployments', deployment(valid)))
