@@ -185,10 +185,13 @@ function statusOf(view: JobView, progress: Progress, outcome: Outcome | undefine
     if (isCounted && isQuiet) conditions = withCondition(conditions, { type: final, status: 'True', reason: outcome.reason, message: outcome.message }, now)
   }
   const isComplete = conditions.some((one) => one.type === 'Complete')
+  // Who asks how long an ended Job ran needs a start, also if it was suspended at its end.
+  const startTime = startTimeOf(view) ?? (outcome === undefined ? undefined : old.startTime ?? now)
+  // The start may be of a clock that was ahead, and the API refuses an end before it.
+  const endTime = startTime !== undefined && Date.parse(startTime) > nowMs ? startTime : now
   return {
-    // Who asks how long an ended Job ran needs a start, also if it was suspended at its end.
-    startTime: startTimeOf(view) ?? (outcome === undefined ? undefined : old.startTime ?? now),
-    completionTime: isComplete ? old.completionTime ?? now : undefined,
+    startTime,
+    completionTime: isComplete ? old.completionTime ?? endTime : undefined,
     active: progress.active.length, ready: progress.ready, terminating: progress.terminating.length,
     succeeded: counted.succeeded, failed: counted.failed,
     uncountedTerminatedPods: noted,

@@ -96,11 +96,13 @@ function indexesAfter(job: Job, text: string | undefined, pods: readonly Pod[]):
 function failedIndexesAfter(job: Job, pods: readonly Pod[], succeeded: ReadonlySet<number>): ReadonlySet<number> {
   const limit = job.spec?.backoffLimitPerIndex
   const known = parseIndexes(job.status?.failedIndexes ?? '', Number.MAX_SAFE_INTEGER)
-  const indexes = new Set(typeof known === 'string' ? [] : known)
+  // The API refuses a status with an index that the Job no longer has, or that has both failed and succeeded.
+  const mayFail = (index: number): boolean => index < (job.spec?.completions ?? 0) && !succeeded.has(index)
+  const indexes = new Set(typeof known === 'string' ? [] : [...known].filter(mayFail))
   // The Pods that the Job ends itself, once its outcome is clear, do not make their indexes fail.
   if (limit === undefined || !isIndexed(job) || decisionOf(job) !== undefined) return indexes
   for (const [index, list] of failuresByIndex(job, pods)) {
-    if (!succeeded.has(index) && (failuresIn(list) > limit || list.some((pod) => givesUpIndex(job, pod)))) indexes.add(index)
+    if (mayFail(index) && (failuresIn(list) > limit || list.some((pod) => givesUpIndex(job, pod)))) indexes.add(index)
   }
   return indexes
 }

@@ -7,6 +7,8 @@ import { formatIndexes, indexKey, parseIndexes } from '../../../../node/objects/
 import { lifeLeftMs, planJob } from '../../../../node/controllers/job/plan.ts'
 import { podNames, podOf } from '../../../../node/controllers/job/pod.ts'
 import { trackingFinalizer } from '../../../../node/controllers/job/progress.ts'
+import { jobs } from '../../../../node/resources/workloads/job.ts'
+import { judged } from '../../../support/judged.ts'
 
 const nowMs = Date.parse('2026-01-01T01:00:00Z')
 const then = '2026-01-01T00:00:00Z'
@@ -39,6 +41,28 @@ describe('controllers / job / plan', () => {
     assert.equal(planJob({ job: job({ completions: 5, parallelism: 3 }, { startTime: then, succeeded: 4 }), pods: [], nowMs }).create.length, 1)
     assert.equal(planJob({ job: job({ completions: 5, parallelism: 3 }), pods: [pod('a', 'Running'), pod('b', 'Pending')], nowMs }).create.length, 1)
     assert.equal(planJob({ job: job({ parallelism: 0 }), pods: [], nowMs }).create.length, 0)
+  })
+
+  describe('writes only what the API takes', () => {
+    const each = { completionMode: 'Indexed', backoffLimitPerIndex: 0, completions: 3, parallelism: 3 }
+    const faultsOf = (before: Job, pods: readonly Pod[]): readonly string[] => {
+      const after = { ...before, status: planJob({ job: before, pods, nowMs }).status }
+      return judged(jobs, JSON.parse(JSON.stringify(after)), JSON.parse(JSON.stringify(before)), 'status').faults
+    }
+
+    it('when the Job has shrunk below an index that failed', () => {
+      const shrunk = job(each, { startTime: then, failed: 1, failedIndexes: '5' })
+      assert.deepEqual(faultsOf(shrunk, [pod('a', 'Failed', { index: 1 }), pod('b', 'Failed', { index: 4 })]), [])
+    })
+
+    it('when an index that has failed succeeds in a twin', () => {
+      const failed = job(each, { startTime: then, failed: 1, failedIndexes: '1' })
+      assert.deepEqual(faultsOf(failed, [pod('twin', 'Succeeded', { index: 1 })]), [])
+    })
+
+    it('when the clock was ahead at the start', () => {
+      assert.deepEqual(faultsOf(job({}, { startTime: '2026-01-01T02:00:00Z', succeeded: 1 }), []), [])
+    })
   })
 
   it('keeps a deleted Pod until its successor has the failures of its index', () => {
