@@ -1,5 +1,6 @@
 // CSI nodes: which CSI drivers a node has, as its kubelet writes it.
 // Source: API reference, CSINode v1; messages are the reference's.
+import { speaks } from '../../base/releases.ts'
 import { numberIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { CSINode, CSINodeDriver } from '../../objects/generated/storage-v1.ts'
 import type { Json } from '../../objects/json.ts'
@@ -9,6 +10,7 @@ import { age, name } from '../cells.ts'
 import { byteLength, repetitions, requireFields } from '../field-checks.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
+import type { StrategyContext } from '../types.ts'
 import { validateDriverName } from './volume-sources.ts'
 
 const nodeIdMost = 256
@@ -33,11 +35,12 @@ function identityOf(driver: JsonOf<CSINodeDriver>): Json {
   return { Name: stringIn(driver, 'name'), NodeID: stringIn(driver, 'nodeID'), TopologyKeys: keys.length === 0 ? null : keys, Allocatable: null }
 }
 
-function validate(errors: FieldErrors, node: JsonOf<CSINode>, old: JsonOf<CSINode> | undefined): void {
+function validate(errors: FieldErrors, node: JsonOf<CSINode>, old: JsonOf<CSINode> | undefined, context: StrategyContext): void {
   const drivers = objectsIn(node, 'spec', 'drivers')
   const isRepeated = repetitions()
   for (const [at, driver] of drivers.entries()) validateDriver(errors, driver, `spec.drivers[${at}]`, isRepeated(stringIn(driver, 'name')))
-  if (old === undefined) return
+  // An older kubelet replaces an entry in one step.
+  if (old === undefined || !speaks(context, '1.36')) return
   const known = new Map(objectsIn(old, 'spec', 'drivers').map((driver) => [driver.name, driver]))
   for (const driver of drivers) errors.immutable('spec.drivers', identityOf(driver), identityOf(known.get(driver.name) ?? driver))
 }

@@ -124,4 +124,12 @@ describe('apiserver / networks and storage', () => {
     for (const path of ['/api/v1/endpoints', '/api/v1/namespaces/default/endpoints/missing']) match((await send('GET', path)).warnings, /v1 Endpoints is deprecated in v1\.33\+/)
     equal((await send('GET', services)).warnings, '')
   })
+
+  it('lets the kubelet of an older guest replace an entry of its CSINode in one step', async () => {
+    const entry = (nodeID: string): JsonObject => ({ spec: { drivers: [{ name: 'disks.example.com', nodeID }] } })
+    await send('POST', `${storage}/csinodes`, { metadata: { name: 'guest' }, ...entry('one') })
+    equal((await send('PATCH', `${storage}/csinodes/guest`, entry('two'))).code, 422)
+    api.release = '1.32'
+    equal((await send('PATCH', `${storage}/csinodes/guest`, entry('two'))).code, 200)
+  })
 })
