@@ -1,7 +1,7 @@
 // What a Pod can ask for, and gets in Kubernetes but not from Shoal's kubelet. docs/kubernetes.md lists the same.
-import { objectIn, objectsIn, stringIn } from '../../objects/access.ts'
+import { has, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { insteadOfKind } from '../../objects/volumes/missing-kinds.ts'
-import { unsupported } from '../no-effect.ts'
+import { noEffect, unsupported } from '../no-effect.ts'
 import type { PodSpec } from '../../objects/generated/core-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { PlacedContainer } from './every-container.ts'
@@ -10,6 +10,9 @@ const noHugePages = 'no Node has huge pages, so the Pod waits'
 
 /** The warnings for the spec that stands at `path`. */
 export function* unhonouredWarnings(spec: JsonOf<PodSpec>, path: string, containers: readonly PlacedContainer[]): Iterable<string> {
+  if (has(spec, 'securityContext', 'seLinuxChangePolicy')) {
+    yield noEffect(`${path}.securityContext.seLinuxChangePolicy`, 'no volume is mounted with an SELinux context')
+  }
   for (const [at, volume] of objectsIn(spec, 'volumes').entries()) {
     for (const kind of Object.keys(volume)) {
       const instead = insteadOfKind(kind)

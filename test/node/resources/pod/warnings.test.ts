@@ -40,6 +40,7 @@ describe('resources / pod / warnings', () => {
   it('tells of what no kubelet of Shoal does', () => {
     match(said({ volumes: [{ name: 'v', fc: { wwids: ['a'] } }] }).join(), /^spec\.volumes\[0\]\.fc is not supported in Shoal/)
     match(said({}, { resources: { limits: { memory: '1Gi', 'hugepages-2Mi': '2Mi' } } }).join(), /hugepages-2Mi\] is not supported in Shoal/)
+    match(said({ securityContext: { seLinuxChangePolicy: 'Recursive' } }).join(), /^spec\.securityContext\.seLinuxChangePolicy has no effect in Shoal/)
   })
 
   it('has nothing to say of what `shoal deploy` makes', () => {
