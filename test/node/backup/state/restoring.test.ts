@@ -215,4 +215,21 @@ describe('backup / state / restoring into other ranges', function () {
     deepEqual(failed.map((line) => line.replace(/^.*: /, '')), Array.from({ length: 2 }, () => 'no value is left in the range 20000-20039'))
     equal(stringIn(await specOf('local'), 'clusterIP'), '10.96.0.77')
   })
+
+  it('brings back a Pod that is invalid today, with a note', async () => {
+    const site = new Site(await ApiFixture.start(), 'one')
+    const [pods, key] = ['/api/v1/namespaces/default/pods', '/registry/core/pods/default/early']
+    try {
+      await site.send('POST', pods, { metadata: { name: 'early' }, spec: { subdomain: 'wanted-name', containers: [container] } })
+      const stored = Buffer.from(site.api.agreed.store.get(key)?.value ?? []).toString()
+      const value = Buffer.from(stored.replace('wanted-name', 'Wanted_Name'))
+      await site.api.agreed.commit({ conditions: [], writes: [{ kind: 'put', key, value, terminating: false }] })
+      const file = await site.save()
+      await site.send('DELETE', `${pods}/early`)
+      match((await site.restore(file)).notes.join(), /early: spec\.subdomain: .*kept as it was stored/)
+      equal(stringIn(await site.find(`${pods}/early`), 'spec', 'subdomain'), 'Wanted_Name')
+    } finally {
+      await site.api.stop()
+    }
+  })
 })
