@@ -13,7 +13,7 @@ export function processorMs(): number {
   return Math.round((user + system) / 1_000)
 }
 
-/** Has `metrics` tell of this process. `version` is that of the API, such as `v1.32.3+shoal`. */
+/** Has `metrics` tell of this process. `version` is that of the API, such as `v1.36.3+shoal`. */
 export function recordProcess(metrics: Metrics, clock: Clock, version: string): void {
   const [major = '', minor = ''] = version.replace(/^v/, '').split('.')
   metrics.gauge(buildInfo).set({ major, minor, git_version: version, platform: `${process.platform}/${architectureName(process.arch)}` }, 1)

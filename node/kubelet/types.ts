@@ -105,7 +105,7 @@ export interface KubeletOptions {
   readonly cgroupParent: string
   readonly clusterDomain: string
   readonly clusterDns: readonly string[]
-  /** What this build calls itself in Node.status.nodeInfo, such as `v1.32.3+shoal`. */
+  /** What this build calls itself in Node.status.nodeInfo, such as `v1.36.3+shoal`. */
   readonly version: string
   /** Sysctls that Pods may set besides the safe ones; those that end with `*` stand for all that begin so. */
   readonly allowedUnsafeSysctls: readonly string[]

@@ -314,7 +314,7 @@ describe('e2e / web example', function () {
     equal(await kubectl('auth', 'can-i', 'create', 'pods'), 'yes\n')
     equal((await cluster.kubectl.run(['auth', 'can-i', 'list', 'secrets', '--as=somebody'])).stdout, 'no\n')
     match(await kubectl('api-resources'), /deployments +deploy +apps\/v1 +true +Deployment/)
-    match(await kubectl('version'), /Server Version: v1\.32\./)
+    match(await kubectl('version'), /Server Version: v1\.36\./)
     match(await kubectl('cluster-info'), /control plane/)
   })
 

@@ -34,6 +34,8 @@ const entry = (index: number, text: string): Entry => ({
 /** Entries of half a chunk each. */
 const entries = (count: number): Entry[] => Array.from({ length: count }, (_, at) => entry(at + 1, String(at % 10).repeat(snapshotChunkBytes / 2)))
 const chunkCount = 10
+/** Each chunk is synced, which takes ten times as long while other tests fill the disk. */
+const transferMs = 25_000
 
 /** A host with a state, and what goes through it of snapshots. */
 interface Machine {
@@ -121,7 +123,7 @@ describe('peer / snapshots / a transfer that breaks', function () {
     const second = await machine(1, state)
     const receiver = await machine(2, [])
     receiver.snapshots.fetch({ atLeast: 1, from: ids(first, second) })
-    await eventually('the state is here', () => receiver.installed.length === 1)
+    await eventually('the state is here', () => receiver.installed.length === 1, transferMs)
     assert.equal(receiver.store.hash(), second.store.hash())
     const chunks = receiver.taken.length
     assert.ok(chunks >= chunkCount)
@@ -135,7 +137,7 @@ describe('peer / snapshots / a transfer that breaks', function () {
     const second = await machine(1, [...state, entry(state.length + 1, 'more')])
     const receiver = await machine(2, [])
     receiver.snapshots.fetch({ atLeast: 1, from: ids(first, second) })
-    await eventually('the state is here', () => receiver.installed.length === 1)
+    await eventually('the state is here', () => receiver.installed.length === 1, transferMs)
     assert.equal(receiver.store.hash(), second.store.hash())
     assert.equal(second.sent[0], 0)
     assert.ok(receiver.messages.includes('a broken transfer of the state begins anew, the sender has another snapshot'))
@@ -150,7 +152,7 @@ describe('peer / snapshots / a transfer that breaks', function () {
     })
     const receiver = await machine(2, [])
     receiver.snapshots.fetch({ atLeast: 1, from: ids(sender) })
-    await eventually('the state is here', () => receiver.installed.length === 1)
+    await eventually('the state is here', () => receiver.installed.length === 1, transferMs)
     assert.deepEqual(receiver.installed, [state.length])
     assert.deepEqual(receiver.taken, numbers(0, receiver.taken.length))
   })
@@ -163,7 +165,7 @@ describe('peer / snapshots / a transfer that breaks', function () {
     value[0] = (value[0] ?? 0) ^ 1
     const receiver = await machine(2, [])
     receiver.snapshots.fetch({ atLeast: 1, from: ids(first, second) })
-    await eventually('the state is here', () => receiver.installed.length === 1)
+    await eventually('the state is here', () => receiver.installed.length === 1, transferMs)
     assert.equal(first.sent.length, second.sent.length)
     assert.equal(receiver.store.hash(), second.store.hash())
   })
