@@ -146,7 +146,8 @@ function escaped(character: string): string {
 export const goQuoted = (text: string): string => `"${text.replaceAll(/["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, escaped)}"`
 
 /** JSON as Go writes it, which escapes what is markup in HTML. Fields keep their order. */
-export const goJson = (value: Json): string => JSON.stringify(value).replaceAll(/[<>&\u2028\u2029]/g, (character) => `\\u${hex(character, 4)}`)
+export const goJson = (value: Json, indent = ''): string =>
+  JSON.stringify(value, undefined, indent).replaceAll(/[<>&\u2028\u2029]/g, (character) => `\\u${hex(character, 4)}`)
 
 /** A map with its keys in order; `null` when it is empty. */
 export function goStringMap(map: Json | undefined): string {

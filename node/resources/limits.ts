@@ -47,3 +47,10 @@ export const attachErrorMostBytes = 1024
 
 /** What is told of all that is wrong with one object. A body of some megabytes can have a million mistakes, each of which takes a sentence. */
 export const findingsMost = 1_000
+
+/** Fields that are named when an update changes what is fixed. Further ones are counted. */
+export const changedFieldsShown = 5
+
+/** A refusal has a diff of two values of so many characters together, if it is found in so many steps. Otherwise it names the fields. */
+export const diffedCharactersMost = 64 * 1024
+export const diffStepsMost = 500_000

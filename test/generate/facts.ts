@@ -19,6 +19,7 @@ const columns = {
   columns: ['group', 'version', 'resource', 'column', 'type', 'format', 'priority'],
   selectors: ['group', 'version', 'resource', 'field_label'],
   protobuf: ['package', 'message', 'number', 'json_field', 'type', 'label'],
+  inner: ['type', 'name', 'path', 'unset', 'holds'],
   gates: ['gate', 'on', 'changed'],
   releases: ['release', 'version'],
 } as const

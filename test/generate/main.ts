@@ -11,6 +11,7 @@ export const generators: { readonly [name: string]: () => Promise<Generated> } =
   changes: async () => (await import('./changes.ts')).generated,
   kinds: async () => (await import('./kinds.ts')).generated,
   protobuf: async () => (await import('./protobuf.ts')).generated,
+  inner: async () => (await import('./inner.ts')).generated,
   bootstrap: async () => (await import('./bootstrap.ts')).generated,
   golden: async () => (await import('./golden.ts')).generated,
 }

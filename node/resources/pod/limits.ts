@@ -24,6 +24,3 @@ export const podWarningsMost = 100
 
 /** Earlier files of a volume, or definitions of a port, with which one is compared for a warning. A clash with a later one goes untold. */
 export const comparedItemsMost = 100
-
-/** Fields that are named when an update changes what is fixed. Further ones are counted. */
-export const changedFieldsShown = 5

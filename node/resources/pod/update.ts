@@ -1,14 +1,15 @@
 // What is wrong with a change of a Pod: almost everything of it is fixed once it exists. Resizes and the status have files of their own.
 // Source: Kubernetes concepts, Pods (Pod update and replacement), Pod scheduling readiness, Ephemeral containers.
-import { isEqual, listIn, mapItems, numberIn, objectIn, objectsIn, stringIn, withFields } from '../../objects/access.ts'
+import { has, isEqual, listIn, numberIn, objectIn, objectsIn, stringIn, withFields } from '../../objects/access.ts'
 import { between } from '../../objects/names.ts'
 import { byValue } from '../../objects/patch/identity.ts'
 import { isMirrorPod } from '../../objects/pods/references.ts'
 import { goQuoted, goStringMap, verbatim } from '../field-errors.ts'
+import { shownChange } from '../shown/changes.ts'
+import { innerForm } from '../shown/inner-form.ts'
 import { validateAnnotationChanges } from './annotations.ts'
 import { lastingLists } from './every-container.ts'
 import { demanded } from './placement.ts'
-import { changedFields, goStruct } from './shown.ts'
 import { deadlineMost, validatePodSpec } from './validate.ts'
 import type { NodeSelectorTerm, Pod, PodSpec, Toleration } from '../../objects/generated/core-v1.ts'
 import type { Json } from '../../objects/json.ts'
@@ -35,8 +36,7 @@ export function validatePodUpdate(errors: FieldErrors, pod: JsonOf<Pod>, old: Js
   validateGatesLifted(errors, spec, before)
   const isGated = listIn(before, 'schedulingGates').length > 0
   if (isGated) validateNarrowing(errors, spec, before)
-  const becomesValid = (numberIn(before, 'terminationGracePeriodSeconds') ?? 0) < 0 && spec.terminationGracePeriodSeconds === 1
-  const changed = changedFields(fixedPart(spec, isGated, becomesValid), fixedPart(before, isGated, becomesValid), 'spec')
+  const changed = shownChange('PodSpec', withoutAllowedChanges(spec, before, isGated), before, 'spec')
   if (changed !== undefined) errors.forbidden('spec', `pod updates may not change fields other than ${changeable.join(',')}\n${changed}`)
 }
 
@@ -70,12 +70,6 @@ function validateGatesLifted(errors: FieldErrors, spec: JsonOf<PodSpec>, before:
 
 const requirementLists = ['matchExpressions', 'matchFields'] as const
 
-function shownTerm(term: JsonOf<NodeSelectorTerm>): Json {
-  const [MatchExpressions = null, MatchFields = null] = requirementLists.map((list) =>
-    (term[list] === undefined ? null : objectsIn(term, list).map((one) => goStruct(one, { Key: '', Operator: '', Values: null }))))
-  return { MatchExpressions, MatchFields }
-}
-
 /** An empty term matches nothing, so its first requirement would widen the choice. */
 function narrows(term: JsonOf<NodeSelectorTerm>, old: JsonOf<NodeSelectorTerm>): boolean {
   const isEmpty = (one: JsonOf<NodeSelectorTerm>): boolean => requirementLists.every((list) => listIn(one, list).length === 0)
@@ -93,20 +87,31 @@ function validateNarrowing(errors: FieldErrors, spec: JsonOf<PodSpec>, before: J
   const [terms, known] = [termsOf(spec), termsOf(before)]
   const path = `spec.affinity.nodeAffinity.${demanded}.nodeSelectorTerms`
   if (known.length > 0 && terms.length !== known.length) {
-    return errors.invalid(path, terms.length === 0 ? null : terms.map(shownTerm), 'no additions/deletions to non-empty NodeSelectorTerms list are allowed')
+    return errors.invalid(path, terms.length === 0 ? null : innerForm('NodeSelectorTerm', terms), 'no additions/deletions to non-empty NodeSelectorTerms list are allowed')
   }
   for (const [at, old] of known.entries()) {
     const term = terms[at] ?? {}
-    if (!narrows(term, old)) errors.invalid(`${path}[${at}]`, shownTerm(term), 'only additions are allowed (no mutations or deletions)')
+    if (!narrows(term, old)) errors.invalid(`${path}[${at}]`, innerForm('NodeSelectorTerm', term), 'only additions are allowed (no mutations or deletions)')
   }
 }
 
-/** The spec without all that has rules of its own for a change. */
-function fixedPart(spec: JsonOf<PodSpec>, isGated: boolean, isGraceFree: boolean): JsonOf<PodSpec> {
-  let fixed = withFields(spec, { activeDeadlineSeconds: undefined, tolerations: undefined, schedulingGates: undefined })
-  for (const list of lastingLists) fixed = mapItems(fixed, list, (container) => withFields(container, { image: undefined }))
-  if (isGated) fixed = withFields(fixed, { nodeSelector: undefined, affinity: withFields(objectIn(spec, 'affinity'), { nodeAffinity: undefined }) })
-  return isGraceFree ? withFields(fixed, { terminationGracePeriodSeconds: undefined }) : fixed
+/** The spec with all that has rules of its own for a change put back as it was. */
+function withoutAllowedChanges(spec: JsonOf<PodSpec>, before: JsonOf<PodSpec>, isGated: boolean): JsonOf<PodSpec> {
+  const { activeDeadlineSeconds, tolerations, schedulingGates, nodeSelector, terminationGracePeriodSeconds } = before
+  let result = withFields(spec, { activeDeadlineSeconds, tolerations, schedulingGates })
+  for (const list of lastingLists.filter((name) => has(spec, name))) {
+    const known = objectsIn(before, list)
+    result = withFields(result, { [list]: objectsIn(spec, list).map((container, at) => withFields(container, { image: known[at]?.image })) })
+  }
+  if (isGated) result = withFields(result, { nodeSelector, affinity: withOldNodeAffinity(spec, before) })
+  const becomesValid = (numberIn(before, 'terminationGracePeriodSeconds') ?? 0) < 0 && spec.terminationGracePeriodSeconds === 1
+  return becomesValid ? withFields(result, { terminationGracePeriodSeconds }) : result
+}
+
+function withOldNodeAffinity(spec: JsonOf<PodSpec>, before: JsonOf<PodSpec>): Json | undefined {
+  const known = objectIn(before, 'affinity')
+  const affinity = withFields(objectIn(spec, 'affinity'), { nodeAffinity: known.nodeAffinity })
+  return isEqual(affinity, known) ? before.affinity : affinity
 }
 
 /** Checks an update through `ephemeralcontainers`: they are added, and then stay as they are. */
@@ -117,7 +122,7 @@ export function validateAddedContainers(errors: FieldErrors, pod: JsonOf<Pod>, o
   for (const [at, known] of objectsIn(old, 'spec', 'ephemeralContainers').entries()) {
     const name = stringIn(known, 'name')
     const forbid = (what: string): void => errors.forbidden('spec.ephemeralContainers', `existing ephemeral containers ${goQuoted(name)} may not be ${what}`)
-    const changed = changedFields(given.get(name), known, `spec.ephemeralContainers[${at}]`)
+    const changed = shownChange('EphemeralContainer', given.get(name) ?? known, known, `spec.ephemeralContainers[${at}]`)
     if (!given.has(name)) forbid('removed\n')
     else if (changed !== undefined) forbid(`changed\n${changed}`)
   }

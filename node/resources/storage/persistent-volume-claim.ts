@@ -1,6 +1,6 @@
 // Claims: wishes for storage, and the volume that fulfils each. A finalizer keeps a claim while Pods use it.
 // Source: Kubernetes concepts, Persistent Volumes; API reference, PersistentVolumeClaim v1; messages are the reference's.
-import { has, isEqual, mapField, objectIn, stringIn, stringsIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
+import { has, mapField, objectIn, stringIn, stringsIn, withDefaults, withFields, withTexts } from '../../objects/access.ts'
 import { dnsLabel, dnsSubdomain, qualifiedName } from '../../objects/names.ts'
 import { compareQuantities, quantity } from '../../objects/quantity.ts'
 import { claimProtection } from '../../objects/volumes/annotations.ts'
@@ -9,6 +9,7 @@ import { checkUnlessEmpty, requireFields } from '../field-checks.ts'
 import { defineKind, isDeleting } from '../kind.ts'
 import { validateLabelSelector } from '../label-selectors.ts'
 import { isNativeResource } from '../resource-names.ts'
+import { shownChange } from '../shown/changes.ts'
 import {
   accessModesCell, fractionWarnings, olderClassAnnotation, olderClassWarnings, orUnset, validateAccessModes, validateClassAndMode, validateStorageSize,
   validateStoredSize, withProtection,
@@ -91,7 +92,6 @@ export const claimSpecWarnings = (spec: Spec, path: string): readonly string[] =
 /** The spec with all that may change put back as it was. */
 function withoutAllowedChanges(spec: Spec, before: Spec, isBound: boolean): Spec {
   let result = spec
-  if (stringIn(before, 'volumeName') === '') result = withFields(result, { volumeName: before.volumeName })
   if (!has(before, 'storageClassName')) result = withFields(result, { storageClassName: undefined })
   if (!isBound) return result
   const storage = objectIn(before, 'resources', 'requests')['storage']
@@ -114,8 +114,11 @@ function validateUpdate(errors: FieldErrors, claim: Claim, old: Claim): void {
   const annotated = (one: Claim): string => stringIn(one, 'metadata', 'annotations', olderClassAnnotation)
   const hasMovedToField = annotated(claim) === '' && spec.storageClassName === annotated(old)
   if (!hasMovedToField) errors.immutable(`metadata.annotations.${olderClassAnnotation}`, annotated(claim), annotated(old))
-  if (!isEqual(withoutAllowedChanges(spec, before, stringIn(claim, 'status', 'phase') === 'Bound'), before)) {
-    errors.forbidden('spec', 'spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims')
+  // A claim without a volume may be given one.
+  const named = withFields(before, { volumeName: stringIn(before, 'volumeName') === '' ? spec.volumeName : before.volumeName })
+  const changed = shownChange('PersistentVolumeClaimSpec', withoutAllowedChanges(spec, before, stringIn(claim, 'status', 'phase') === 'Bound'), named, 'spec')
+  if (changed !== undefined) {
+    errors.forbidden('spec', `spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n${changed}`)
   }
   validateShrinking(errors, claim, old)
   errors.immutable('volumeMode', spec.volumeMode, before.volumeMode)

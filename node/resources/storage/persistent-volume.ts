@@ -8,12 +8,14 @@ import { age, name } from '../cells.ts'
 import { expressionWarnings, presentLabel } from '../deprecated-labels.ts'
 import { defineKind, isDeleting } from '../kind.ts'
 import { noEffect, unsupported } from '../no-effect.ts'
+import { shownChange } from '../shown/changes.ts'
+import { innerForm } from '../shown/inner-form.ts'
 import { accessModesCell, olderClassWarnings, orUnset, withProtection } from './volume-checks.ts'
 import { sourceDefaults } from './volume-sources.ts'
 import { sourceKindsOf, validateVolumeSpec } from './volume-spec.ts'
 import type { FieldErrors } from '../field-errors.ts'
-import type { NodeSelectorRequirement, PersistentVolume, PersistentVolumeSpec } from '../../objects/generated/core-v1.ts'
-import type { Json, JsonObject } from '../../objects/json.ts'
+import type { PersistentVolume, PersistentVolumeSpec } from '../../objects/generated/core-v1.ts'
+import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { StrategyContext } from '../types.ts'
 
@@ -57,24 +59,15 @@ function presentAffinity(spec: Spec): JsonObject {
     mapItems(term, 'matchExpressions', (expression) => withFields(expression, { key: presentLabel(stringIn(expression, 'key')) })))
 }
 
-/** The affinity as the reference shows it. */
-function shownAffinity(spec: Spec): Json {
-  const shown = (list: readonly JsonOf<NodeSelectorRequirement>[]): Json =>
-    (list.length === 0 ? null : list.map(({ key, operator, values }) => ({ Key: key, Operator: operator, Values: values ?? null })))
-  const terms = objectsIn(spec, 'nodeAffinity', 'required', 'nodeSelectorTerms')
-    .map((term) => ({ MatchExpressions: shown(objectsIn(term, 'matchExpressions')), MatchFields: shown(objectsIn(term, 'matchFields')) }))
-  if (!has(spec, 'nodeAffinity')) return null
-  return { Required: has(spec, 'nodeAffinity', 'required') ? { NodeSelectorTerms: terms.length === 0 ? null : terms } : null }
-}
-
 function validateUpdate(errors: FieldErrors, spec: Spec, before: Spec): void {
   // A driver that has learnt to expand volumes may be given its Secret later.
   const isSecretNew = !has(before, 'csi', 'controllerExpandSecretRef')
   const comparable = isSecretNew ? mapField(spec, 'csi', (csi) => withFields(csi, { controllerExpandSecretRef: undefined })) : spec
-  if (!isEqual(sourceOf(comparable), sourceOf(before))) errors.forbidden('spec.persistentvolumesource', 'spec.persistentvolumesource is immutable after creation')
+  const changed = shownChange('PersistentVolumeSource', sourceOf(comparable), sourceOf(before), 'spec')
+  if (changed !== undefined) errors.forbidden('spec.persistentvolumesource', `spec.persistentvolumesource is immutable after creation\n${changed}`)
   errors.immutable('volumeMode', spec.volumeMode, before.volumeMode)
   if (has(before, 'nodeAffinity') && !isEqual(presentAffinity(spec), presentAffinity(before))) {
-    errors.invalid('nodeAffinity', shownAffinity(spec), 'field is immutable, except for updating from beta label to GA')
+    errors.invalid('nodeAffinity', innerForm('VolumeNodeAffinity', spec.nodeAffinity), 'field is immutable, except for updating from beta label to GA')
   }
   if (has(before, 'volumeAttributesClassName') && !has(spec, 'volumeAttributesClassName')) {
     errors.forbidden('spec.volumeAttributesClassName', 'update from non-nil value to nil is forbidden')

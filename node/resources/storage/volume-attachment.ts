@@ -10,6 +10,7 @@ import { byteLength, checkIfSet, mapBytes } from '../field-checks.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import { defineKind } from '../kind.ts'
 import { attachErrorMostBytes, attachmentMetadataMostBytes } from '../limits.ts'
+import { innerForm } from '../shown/inner-form.ts'
 import { sourceDefaults, validateDriverName } from './volume-sources.ts'
 import { validateInlineSpec } from './volume-spec.ts'
 
@@ -43,7 +44,10 @@ function validateStatus(errors: FieldErrors, status: JsonOf<VolumeAttachmentStat
 
 const shownSpec = (spec: JsonOf<VolumeAttachmentSpec>): Json => ({
   Attacher: stringIn(spec, 'attacher'),
-  Source: { PersistentVolumeName: objectIn(spec, 'source').persistentVolumeName ?? null, InlineVolumeSpec: objectIn(spec, 'source').inlineVolumeSpec ?? null },
+  Source: {
+    PersistentVolumeName: objectIn(spec, 'source').persistentVolumeName ?? null,
+    InlineVolumeSpec: innerForm('PersistentVolumeSpec', objectIn(spec, 'source').inlineVolumeSpec),
+  },
   NodeName: stringIn(spec, 'nodeName'),
 })
 

@@ -3,7 +3,7 @@
 import { has, isEqual, isTrue, mapField, mapItems, numberIn, objectIn, withFields } from '../../objects/access.ts'
 import { podSpecDefaults } from '../pod/defaults.ts'
 import { lastingLists } from '../pod/every-container.ts'
-import { changedFields } from '../pod/shown.ts'
+import { changedFields } from '../shown/changes.ts'
 import { shownFailurePolicy, shownSuccessPolicy } from './job-policies.ts'
 import { holds } from './job-status.ts'
 import { validateSelectorKept } from './workload.ts'

@@ -5,6 +5,7 @@ import { delimiter, dirname, join } from 'node:path'
 import { condaProgram } from '../../support/conda.ts'
 import { records, rows, writeRecords, writeTable } from '../facts.ts'
 import { joined, joinedDefinitions, joinedFields, joinedResources, resourceKey } from './history.ts'
+import { readInnerTypes } from './inner-types.ts'
 import { askResources } from './resources.ts'
 import { askRoles } from './roles.ts'
 import { startServer } from './server.ts'
@@ -22,6 +23,7 @@ const [asked, roles] = await Promise.all([askResources(server, published.definit
 
 writeTable('releases', joined([{ release, version }], rows('releases'), (row) => row.release, (row) => (row.release === release ? { release, version } : row)))
 writeTable('gates', published.gates)
+writeTable('inner', readInnerTypes(folder))
 writeTable('definitions', joinedDefinitions(rows('definitions'), published.definitions))
 writeTable('fields', joinedFields(rows('fields'), published.fields, release))
 writeTable('protobuf', joined(rows('protobuf'), published.protobuf, (row) => `${row.package}.${row.message} ${row.number}`))
