@@ -101,6 +101,14 @@ export class ResourceClient<T extends ApiObject> {
     return this.#object(await this.#transport.send({ method: 'PATCH', path, contentType, body: compact(body) }, signal))
   }
 
+  /** A server-side apply to the status, which takes over the fields that it names. */
+  async applyStatus(object: T, fieldManager: string, signal?: AbortSignal): Promise<T> {
+    const path = this.path(object.metadata.namespace, object.metadata.name, 'status')
+    const body = compact({ ...object, apiVersion: groupVersion(this.type), kind: this.type.kind })
+    const request: ApiRequest = { method: 'PATCH', path, query: { fieldManager, force: 'true' }, contentType: 'application/apply-patch+yaml', body }
+    return this.#object(await this.#transport.send(request, signal))
+  }
+
   /** Deletes; answers the object when it lives on for its grace period or finalizers, undefined when it is gone. */
   async delete(name: string, namespace?: string, options: DeleteOptions = {}, signal?: AbortSignal): Promise<T | undefined> {
     const answer = this.#object(await this.#transport.send({ method: 'DELETE', path: this.path(namespace, name), body: deleteBody(options) }, signal))

@@ -3,7 +3,8 @@ import { timestamp } from '../../base/clock.ts'
 import { together } from '../../client/informer.ts'
 import { flowSchemas as schemaType, priorityLevelConfigurations as levelType } from '../../client/resource-types.ts'
 import { type Controller, type ControllerDeps, settled } from '../controller.ts'
-import { patchStatus } from '../writing.ts'
+
+const fieldManager = 'api-priority-and-fairness-config-consumer-v1'
 
 /** The controller of flow schemas. Keys are their names. */
 export function flowSchemaController({ client, informers, clock }: ControllerDeps): Controller {
@@ -23,10 +24,11 @@ export function flowSchemaController({ client, informers, clock }: ControllerDep
       const level = schema.spec?.priorityLevelConfiguration.name ?? ''
       const isThere = levels.cache.get(level) !== undefined
       const status = isThere ? 'False' : 'True'
-      const others = (schema.status?.conditions ?? []).filter(({ type }) => type !== 'Dangling')
       if (schema.status?.conditions?.some((one) => one.type === 'Dangling' && one.status === status) === true) return settled
       const message = `This FlowSchema references the PriorityLevelConfiguration object named ${JSON.stringify(level)} ${isThere ? 'and it exists' : 'but there is no such object'}`
-      await patchStatus(client, schemas, schema, { conditions: [...others, { type: 'Dangling', status, reason: isThere ? 'Found' : 'NotFound', message, lastTransitionTime: timestamp(clock.wallMs()) }] })
+      const condition = { type: 'Dangling', status, reason: isThere ? 'Found' : 'NotFound', message, lastTransitionTime: timestamp(clock.wallMs()) }
+      const metadata = { name: key, uid: schema.metadata.uid ?? '' }
+      schemas.assume(await client.resource(schemaType).applyStatus({ metadata, status: { conditions: [condition] } }, fieldManager))
       return settled
     },
   }
