@@ -16,6 +16,7 @@ import type { Body } from '../call.ts'
 import { maxObjectParts, maxYamlNodes, maxYamlText } from '../limits.ts'
 import { decodeProtobuf, ProtobufError } from './protobuf.ts'
 import { badRequest, invalid, tooManyValues, unsupportedMediaType } from '../status.ts'
+import { roundingWarnings } from './rounded.ts'
 
 /** A kind that a body must be of. */
 export interface BodyKind {
@@ -81,7 +82,7 @@ export function decodeObjectBody(raw: RawBody, kind: BodyKind, validation: Field
   if (validation === 'Strict' && refused.length > 0) throw badRequest(`${prefix}strict decoding error: ${refused.join(', ')}`)
   return {
     object: { ...decoded.object, apiVersion: expected, kind: kind.kind },
-    warnings: validation === 'Ignore' ? [] : [...repeated, ...problems],
+    warnings: [...(validation === 'Ignore' ? [] : repeated), ...problems, ...roundingWarnings(decoded.object, known)],
   }
 }
 
