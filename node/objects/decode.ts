@@ -99,7 +99,7 @@ function decodeStruct(body: JsonObject, known: Json | undefined, definition: Def
     const value = body[name]
     const old = before?.[name]
     const own = value === undefined || (value !== null && value === old) ? value : decodeValue(value, old, found.field.type, { above: place, name, struct: definition }, findings)
-    if (own !== undefined) values[found.at] = isOmitted(own, found.field) ? found.absent : own
+    if (own !== undefined) values[found.at] = isOmitted(own, found.field, definition) ? found.absent : own
   }
   const object: { [name: string]: Json } = {}
   for (let at = 0; at < values.length; at++) {
@@ -145,13 +145,21 @@ function unsetValue({ zero, type }: FieldFacts): Json | undefined {
   return zero === 'null' || isBytes ? null : zeroOf(type)
 }
 
+/** Lists and maps that are invalid if they are empty, and valid if they are not set. They stay, so that validation sees them. */
+const refusedEmpty = new Set([
+  'HPAScalingRules.policies', 'EphemeralContainer.ports', 'EphemeralContainer.resizePolicy', 'EphemeralContainer.restartPolicyRules',
+  'JSONSchemaProps.dependencies',
+])
+
+const isRefusedEmpty = (definition: Definition, field: FieldFacts): boolean => refusedEmpty.has(`${shortName(definition)}.${field.name}`)
+
 /** Whether a value that was given means that the field is not set. */
-function isOmitted(value: Json, field: FieldFacts): boolean {
+function isOmitted(value: Json, field: FieldFacts, definition: Definition): boolean {
   // An empty list of managers is a request to forget them.
   if (field.name === 'managedFields') return false
-  if (Array.isArray(value)) return value.length === 0 && field.type.kind === 'array'
+  if (Array.isArray(value)) return value.length === 0 && field.type.kind === 'array' && !isRefusedEmpty(definition, field)
   if (field.zero === 'written') return false
-  if (field.type.kind === 'map') return isObject(value) && Object.keys(value).length === 0
+  if (field.type.kind === 'map') return isObject(value) && Object.keys(value).length === 0 && !isRefusedEmpty(definition, field)
   return field.zero === 'omitted' && (value === '' || value === 0 || value === false)
 }
 
@@ -219,10 +227,17 @@ function zeroOf(type: FieldType): Json {
 const jsonKind = (value: Json): string => (Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value)
 
 function mismatch(value: Json, type: FieldType | string, place: Place, findings: Findings): undefined {
-  const wanted = typeof type === 'string' ? type : goType(type)
+  const wanted = namedType(place) || (typeof type === 'string' ? type : goType(type))
   const isNumber = typeof value === 'number' && (wanted.startsWith('int') || wanted === 'float64')
   findings.mismatch ??= `json: cannot unmarshal ${isNumber ? `number ${value}` : jsonKind(value)} into Go struct field ${goFieldOf(place)} of type ${wanted}`
   return undefined
+}
+
+/** Go's own name for the type at a place; empty if it has none. */
+function namedType(place: Place | undefined): string {
+  if (place === undefined) return ''
+  if (place.struct !== undefined) return place.struct.fields.get(String(place.name))?.goType ?? ''
+  return /^(?:map)?\[.*?\](.*)$/.exec(namedType(place.above))?.[1] ?? ''
 }
 
 function goType(type: FieldType): string {
@@ -236,7 +251,7 @@ function goType(type: FieldType): string {
 
 const goScalars: { readonly [scalar in Scalar]: string } = {
   string: 'string', int32: 'int32', int64: 'int64', bool: 'bool', double: 'float64', bytes: '[]uint8', object: 'map[string]interface {}', any: 'interface {}',
-  Quantity: 'resource.Quantity', IntOrString: 'int32', Time: 'string', MicroTime: 'string', RawExtension: 'runtime.RawExtension', FieldsV1: 'v1.FieldsV1',
+  Quantity: 'resource.Quantity', IntOrString: 'int32', Time: 'v1.Time', MicroTime: 'v1.MicroTime', RawExtension: 'runtime.RawExtension', FieldsV1: 'v1.FieldsV1',
 }
 
 const int32Most = 2 ** 31 - 1

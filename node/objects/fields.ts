@@ -44,6 +44,8 @@ export interface FieldFacts {
   readonly strategies: readonly string[]
   /** Its part in a union of fields: `discriminator`, `member:` and a name, or empty. */
   readonly union: string
+  /** What messages call its type, if Go has a name of its own for that: `[]v1.Capability`. Otherwise empty. */
+  readonly goType: string
 }
 
 export interface Definition {
@@ -93,7 +95,7 @@ const zeroRules: { readonly [letter: string]: ZeroRule } = { o: 'omitted', k: 'k
 
 function fieldOf(line: string): FieldFacts {
   const [name = '', type = '', mandatory = '', letter = '', initial = '', values = '', ...merging] = line.split('\t')
-  const [listType = '', keys = '', mapType = '', mergeKey = '', strategies = '', union = ''] = merging
+  const [listType = '', keys = '', mapType = '', mergeKey = '', strategies = '', union = '', goType = ''] = merging
   const initialValue: Json | undefined = initial === '' ? undefined : JSON.parse(initial)
   const isMandatory = mandatory === '1'
   // The table of our own kinds names no rule.
@@ -101,7 +103,7 @@ function fieldOf(line: string): FieldFacts {
   return {
     name, type: typeOf(type), isMandatory, zero, default: initialValue, enum: list(values),
     listType: oneOf(listType, 'atomic', 'set', 'map'), listMapKeys: list(keys), mapType: oneOf(mapType, 'atomic', 'granular'),
-    mergeKey, strategies: list(strategies), union,
+    mergeKey, strategies: list(strategies), union, goType,
   }
 }
 

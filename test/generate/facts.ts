@@ -12,7 +12,7 @@ const columns = {
   definitions: ['definition', 'scalar', 'kinds', 'map_type'],
   fields: [
     'definition', 'field', 'type', 'required', 'format', 'default', 'enum', 'list_type', 'list_map_keys', 'map_type', 'patch_merge_key',
-    'patch_strategy', 'union', 'zero', 'gates', 'since', 'new_values', 'zero_before', 'required_before',
+    'patch_strategy', 'union', 'zero', 'gates', 'since', 'new_values', 'zero_before', 'required_before', 'go_type',
   ],
   kinds: ['group', 'version', 'resource', 'singular', 'kind', 'namespaced', 'short_names', 'categories', 'verbs'],
   resources: ['group', 'version', 'resource', 'since'],

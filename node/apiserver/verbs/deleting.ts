@@ -160,11 +160,14 @@ export async function readDeleteOptions(call: Call): Promise<DeleteOptions> {
   return {
     graceSeconds: seconds,
     propagation: propagationOf(propagation, orphan),
-    uid: text(preconditions['uid']),
-    resourceVersion: text(preconditions['resourceVersion']),
+    uid: anyText(preconditions['uid']),
+    resourceVersion: anyText(preconditions['resourceVersion']),
     dryRun: dryRun.length > 0,
   }
 }
+
+/** An empty precondition is one that no object meets. */
+const anyText = (value: Json | undefined): string | undefined => (typeof value === 'string' ? value : undefined)
 
 async function deleteBody(call: Call): Promise<JsonObject> {
   if (call.body.value !== undefined) return call.body.value

@@ -4,6 +4,7 @@
 import { isTrue, objectsIn, stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { findingsMost } from '../../resources/limits.ts'
+import { causesOfUpdate } from '../../resources/repeated-causes.ts'
 import type { FieldError, ResourceDefinition, StrategyContext } from '../../resources/types.ts'
 import type { Call } from '../call.ts'
 import { allObjects, findObject, metadataText } from '../rest.ts'
@@ -23,14 +24,14 @@ export interface Written {
 
 /** Throws 422 for faults that are new; answers a warning for each of the others. */
 export async function checkFaults(rest: Rest, call: Call, written: Written): Promise<readonly string[]> {
-  const { definition, object } = written
+  const { definition, object, old, context } = written
   const found = faultsOfWrite(written)
   if (found.length === 0) return []
   // A full list is cut off, and a new fault might be among those that are left out.
   const fresh = found.length >= findingsMost ? found : await freshFaults(rest, call, written, found)
   // Kubernetes names the older form of an Event, in which it checks both.
   const named = definition.group === 'events.k8s.io' ? { group: '', kind: definition.kind } : definition
-  if (fresh.length > 0) throw invalid(named, metadataText(object, 'name'), fresh)
+  if (fresh.length > 0) throw invalid(named, metadataText(object, 'name'), old === undefined ? fresh : causesOfUpdate(definition, object, fresh, context))
   const warnings = found.map(({ field, detail }) => `${field}: ${detail} (kept as it was stored; a new object would be refused)`)
   call.wasStored?.(warnings)
   return warnings

@@ -23,6 +23,8 @@ export interface FieldChange {
   readonly zeroBefore?: ZeroRule | undefined
   /** Without it the object that holds it would mean something else, so its kind drops that whole. */
   readonly voidsParent?: boolean | undefined
+  /** If nothing else is in the object that holds it, that goes with it. */
+  readonly takesEmptyParent?: boolean | undefined
   /** The value with which it protects something, and must not be left without effect. */
   readonly protectsWith?: Json | undefined
 }
@@ -38,6 +40,7 @@ const known: readonly FieldChange[] = [
   { definition: `${core}.Container`, field: 'resizePolicy', worksSince: '1.36' },
   { definition: `${core}.EphemeralContainer`, field: 'resizePolicy', worksSince: '1.36' },
   { definition: `${core}.PodSecurityContext`, field: 'supplementalGroupsPolicy', newValues: new Map([['Strict', '1.36']]) },
+  { definition: `${core}.Lifecycle`, field: 'stopSignal', takesEmptyParent: true },
   { definition: `${core}.TypedObjectReference`, field: 'namespace', voidsParent: true },
   { definition: 'io.k8s.api.storage.v1.CSIDriverSpec', field: 'serviceAccountTokenInSecrets', protectsWith: true },
 ]

@@ -1,5 +1,5 @@
 // Visits those fields of a decoded object that changes.ts lists, wherever they lie in it, and puts other values in their places.
-import { withFields } from '../access.ts'
+import { isEqual, withFields } from '../access.ts'
 import { isObject } from '../encoding.ts'
 import { knownDefinition } from '../fields.ts'
 import type { FieldType } from '../fields.ts'
@@ -26,6 +26,10 @@ export function pathOf({ above, change }: Visited): string {
   return steps.join('').slice(1)
 }
 
+/** Whether a value that has changed is what is left of a struct that goes with its last field. */
+const isEmptied = (type: FieldType | undefined, value: Json | undefined): boolean =>
+  type?.kind === 'object' && isEqual(value, {}) && changesOf(type.definition)?.some((change) => change.takesEmptyParent) === true
+
 /** The object with the answers of `visit`; itself if they change nothing. Parts that it shares with `old` are passed over. */
 export function rewriteFields(definition: string, object: JsonObject, old: JsonObject | undefined, visit: Visit): JsonObject {
   const above: (string | number)[] = []
@@ -41,7 +45,10 @@ export function rewriteFields(definition: string, object: JsonObject, old: JsonO
       const value = result[field]
       const type = typeof value === 'object' ? fields.get(field)?.type : undefined
       const made = type === undefined || value === undefined ? value : below(field, type, value, oldParent?.[field])
-      if (made !== value) result = withFields(result, { [field]: made })
+      if (made === value) continue
+      // One that is stored stays, or a template would change.
+      const goesToo = oldParent?.[field] === undefined && isEmptied(type, made)
+      result = withFields(result, { [field]: goesToo ? undefined : made })
     }
     return result
   }

@@ -2,6 +2,7 @@
 // Source: Kubernetes API reference, authorization.k8s.io/v1.
 import { has, listIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
+import { innerForm } from '../shown/inner-form.ts'
 import type { LabelSelectorAttributes, SubjectAccessReview } from '../../objects/generated/authorization-v1.ts'
 import { labelValueErrors, qualifiedName } from '../../objects/names.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -55,7 +56,9 @@ export function accessReviewErrors(review: Review, namespace: string): readonly 
   const isLocal = namespace !== ''
   validateSpec(errors, review)
   const stated = withFields(metadataOf(review), { managedFields: undefined, namespace: undefined })
-  if (Object.values(stated).some((value) => value !== null)) errors.invalidUnshown('metadata', isLocal ? 'must be empty except for namespace' : 'must be empty')
+  if (Object.values(stated).some((value) => value !== null)) {
+    errors.invalid('metadata', innerForm('ObjectMeta', metadataOf(review)), isLocal ? 'must be empty except for namespace' : 'must be empty')
+  }
   if (!isLocal) return errors.list()
   const asked = stringIn(review, 'spec', 'resourceAttributes', 'namespace')
   if (has(review, 'spec', 'resourceAttributes') && asked !== namespace) errors.invalid('spec.resourceAttributes.namespace', asked, 'must match metadata.namespace')

@@ -1,14 +1,14 @@
 // Pods: containers that run together on one Node. Admission adds the service account's volume, tolerations and priority;
 // the scheduler's binding sets the Node; the kubelet writes the status.
 import { speaks } from '../../base/releases.ts'
-import { isTrue, numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
+import { isTrue, mapField, numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { name } from '../cells.ts'
 import { defineKind } from '../kind.ts'
 import { podCells } from './cells.ts'
 import { podDefaults } from './defaults.ts'
 import { preparePod } from './preparing.ts'
 import { validateResize } from './resize.ts'
-import { statusWarnings, validateStatus } from './status.ts'
+import { statusWarnings, validateStatus, withBothAddresses } from './status.ts'
 import { validateAddedContainers, validatePodUpdate } from './update.ts'
 import { validateNewPod } from './validate.ts'
 import { nameWarnings, podWarnings } from './warnings.ts'
@@ -64,7 +64,7 @@ export const pods = defineKind({
   key: '/v1/pods',
   definition: 'io.k8s.api.core.v1.Pod',
   subresources: ['status', 'ephemeralcontainers', 'resize'],
-  defaults: podDefaults,
+  defaults: (pod) => podDefaults(mapField(pod, 'status', withBothAddresses)),
   prepare: preparePod,
   validate,
   warnings,

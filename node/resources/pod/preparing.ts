@@ -8,7 +8,7 @@ import { qualityOfService } from '../../objects/pods/quality.ts'
 import { demanded, preferred } from './placement.ts'
 import { withAnnotatedProfiles } from './profiles.ts'
 import { resizedSpec } from './resize.ts'
-import { completedStatus, withBothAddresses } from './status.ts'
+import { completedStatus } from './status.ts'
 import type { Pod, PodAffinityTerm, PodSpec } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -59,7 +59,7 @@ function prepareChange(pod: JsonOf<Pod>, old: JsonOf<Pod>, subresource: string):
   switch (subresource) {
     case 'status': return withFields(pod, {
       metadata: withFields(metadataOf(pod), { ownerReferences: metadataOf(old).ownerReferences }),
-      status: withBothAddresses(completedStatus(objectIn(pod, 'status'), objectIn(old, 'status'))),
+      status: completedStatus(objectIn(pod, 'status'), objectIn(old, 'status')),
     })
     case 'ephemeralcontainers': return withSpecOnly(pod, withFields(before, { ephemeralContainers: spec.ephemeralContainers }), old)
     case 'resize': return withSpecOnly(pod, resizedSpec(spec, before), old)

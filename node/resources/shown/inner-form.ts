@@ -8,7 +8,7 @@ import type { Json, JsonObject } from '../../objects/json.ts'
 
 /** The types that messages show. */
 export type InnerType =
-  | 'PodSpec' | 'EphemeralContainer' | 'NodeSelectorTerm'
+  | 'ObjectMeta' | 'PodSpec' | 'EphemeralContainer' | 'NodeSelectorTerm'
   | 'PersistentVolumeClaimSpec' | 'PersistentVolumeSpec' | 'PersistentVolumeSource' | 'VolumeNodeAffinity'
 
 interface InnerField {

@@ -15,7 +15,7 @@ import { sourceDefaults } from './volume-sources.ts'
 import { sourceKindsOf, validateVolumeSpec } from './volume-spec.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import type { PersistentVolume, PersistentVolumeSpec } from '../../objects/generated/core-v1.ts'
-import type { JsonObject } from '../../objects/json.ts'
+import type { Json, JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { StrategyContext } from '../types.ts'
 

@@ -75,7 +75,9 @@ export function validateMetric(errors: FieldErrors, metric: JsonOf<MetricSpec>, 
   checkWord(errors, `${path}.type`, type, sourceTypes)
   if (first === 'resource' || first === 'containerResource') validateUsage(errors, metric, first, `${path}.${first}`)
   else if (first !== undefined) validateServed(errors, metric, first, `${path}.${first}`)
-  if (named !== undefined && !present.includes(named)) errors.required(`${path}.${named}`, 'must populate information for the given metric source')
+  // The reference lists an unknown type twice.
+  if (named === undefined) errors.notSupported(`${path}.type`, type, sourceTypes)
+  else if (!present.includes(named)) errors.required(`${path}.${named}`, 'must populate information for the given metric source')
   if (present.length === 1) return
   for (const other of present) if (other !== named) errors.forbidden(`${path}.${other}`, 'must populate the given metric source only')
 }

@@ -9,7 +9,8 @@ import type { GoField, GoType } from './go-source.ts'
 const inner = 'k8s.io/kubernetes/pkg/apis/core'
 const published = 'k8s.io/api/core/v1'
 const meta = 'k8s.io/apimachinery/pkg/apis/meta/v1'
-const roots = ['PodSpec', 'PersistentVolumeClaimSpec', 'PersistentVolumeSpec', 'PersistentVolumeSource']
+const specs = ['PodSpec', 'PersistentVolumeClaimSpec', 'PersistentVolumeSpec', 'PersistentVolumeSource']
+const roots = [...specs.map((name) => `${inner}.${name}`), `${meta}.ObjectMeta`]
 
 type Types = ReadonlyMap<string, GoType>
 
@@ -57,7 +58,7 @@ export function readInnerTypes(folder: string): readonly Row<'inner'>[] {
   const folders = new Map([[inner, 'pkg/apis/core'], [published, `staging/src/${published}`], [meta, `staging/src/${meta}`]])
   const declared = [...folders].flatMap(([name, path]) => readGoFile(name, readFileSync(join(folder, path, 'types.go'), 'utf8')).types)
   const types = new Map(declared.map((type) => [type.name, type]))
-  const reached = new Set(roots.flatMap((name) => types.get(`${inner}.${name}`) ?? []))
+  const reached = new Set(roots.flatMap((name) => types.get(name) ?? []))
   const found: Row<'inner'>[] = []
   for (const type of reached) {
     for (const { field, path } of printedFields(types, type)) {

@@ -115,6 +115,13 @@ export class Schemas {
     return { type: scalarOf(name) || definitionName(name), format: '', zero: isWhole ? '' : '{}', values: [], struct: type }
   }
 
+  /** The type as Go's messages call it, `[]v1.Capability`, if it has a name of its own for a plain type, a list or a map. */
+  #namedType(goType: string): string {
+    const names = goType.match(/[\w./-]+\.[A-Z]\w*/g) ?? []
+    const hasOwnName = names.some((name) => this.#known(name).underlying !== 'struct')
+    return hasOwnName ? goType.replace(/^\*/, '').replaceAll(/[\w./-]+\//g, '') : ''
+  }
+
   #valuesOf(type: GoType): readonly string[] {
     if (!has(type.markers, 'enum') && !has(type.markers, 'k8s:enum')) return []
     const values = this.#constants.filter((constant) => constant.type === type.name).map(({ name }) => this.#textOf(name))
@@ -161,6 +168,7 @@ export class Schemas {
       new_values: '',
       zero_before: '',
       required_before: '',
+      go_type: this.#namedType(field.type),
     }
   }
 }

@@ -92,7 +92,7 @@ describe('apiserver / admission / spoken release', () => {
   it('drops the fields of features that are off in the newest release too, and says so', async () => {
     api.release = '1.36'
     const made = await send('POST', `${pods}?dryRun=All`, pod({ containers: [{ ...container, lifecycle: { stopSignal: 'SIGINT' } }] }))
-    deepEqual(objectsIn(made.object, 'spec', 'containers')[0]?.['lifecycle'], {})
+    deepEqual(objectsIn(made.object, 'spec', 'containers')[0]?.['lifecycle'], undefined)
     match(made.warnings, /lifecycle.stopSignal was dropped: it belongs to the feature ContainerStopSignals, which is off in Kubernetes 1.36/)
   })
 

@@ -32,7 +32,7 @@ describe('apiserver / admission / pods / resize', () => {
     const [container] = objectsIn(object, 'spec', 'containers')
     deepEqual([container?.resources, container?.image, valueIn(object, 'metadata', 'labels')], [cpu('2'), 'i', undefined])
     equal(numberIn(object, 'metadata', 'generation'), 2)
-    match((await write(api, 'PATCH', pod, { spec: { containers: [{ name: 'a', resources: cpu('3') }] } })).message, /may not change fields .*\nchanged: spec.containers\[0\].resources.requests.cpu$/)
+    match((await write(api, 'PATCH', pod, { spec: { containers: [{ name: 'a', resources: cpu('3') }] } })).message, /may not change fields .*\n- +"cpu": "2"\n\+ +"cpu": "3"\n/s)
   })
 
   it('keeps the class of service, every request, and all but CPU and memory', async () => {
