@@ -46,8 +46,13 @@ describe('compare', () => {
     })
   }
 
-  it('counts with and without the known differences', () => {
-    const { strict, explained } = tally(pairs.map(([id, real, ours]) => ({ id, differences: differencesOf(real, ours) })))
-    deepEqual({ strict, explained }, { strict: { verdict: 7, whole: 0 }, explained: { verdict: 7, whole: 1 } })
+  it('excuses what is newer or meant, and counts what is unmended', () => {
+    const { strict, sameRelease, explained, unexplained } = tally(pairs.map(([id, real, ours]) => ({ id, differences: differencesOf(real, ours) })), [
+      { because: 'newer', reason: '', sorts: ['accepted'] },
+      { because: 'meant', reason: '', sorts: ['warning'] },
+      { because: 'unmended', reason: '', sorts: ['refused'] },
+    ])
+    deepEqual([strict, sameRelease, explained], [{ verdict: 7, whole: 0 }, { verdict: 8, whole: 1 }, { verdict: 8, whole: 2 }])
+    deepEqual(unexplained.map(({ id }) => id), ['code', 'cause', 'order', 'repeated', 'message', 'object'])
   })
 })

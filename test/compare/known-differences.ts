@@ -1,11 +1,14 @@
-// The one list of what Shoal answers otherwise than the real server of 1.34, on purpose or because it speaks 1.36. An entry is as
-// narrow as it can be; one that matches nothing in a whole run fails that run.
+// The one list of what Shoal answers otherwise than the real server of 1.34: on purpose, because it speaks 1.36, or because nobody has
+// mended it. An entry is as narrow as it can be; one that matches nothing in a whole run fails that run.
 import type { Difference, DifferenceSort } from './differences.ts'
 
 /** Matches a difference if all of its patterns do. */
 export interface KnownDifference {
-  /** `meant`: Shoal does it otherwise on purpose. `newer`: Kubernetes 1.35 or 1.36 does what Shoal does. */
-  readonly because: 'meant' | 'newer'
+  /**
+   * `meant`: Shoal's answer serves users better. `newer`: Kubernetes 1.35 or 1.36 does what Shoal does. `unmended`: Kubernetes is merely not
+   * imitated, which counts against the goal.
+   */
+  readonly because: 'meant' | 'newer' | 'unmended'
   readonly reason: string
   /** Set if it is met in the controllers' stories, and not in answers of the API server. */
   readonly inStories?: true
@@ -39,12 +42,12 @@ const ofWrites: readonly KnownDifference[] = [
     id: /^CustomResourceDefinition/, sorts: ['code', 'accepted'], real: /^500 socket hang up$/,
   },
   {
-    because: 'meant', inRecordings: true,
+    because: 'unmended', inRecordings: true,
     reason: 'A custom resource with a status of the wrong type, which is dropped, has managers as any other.',
     id: /^create Widget:status$/, where: /^metadata\.managedFields$/,
   },
   {
-    because: 'meant', inRecordings: true,
+    because: 'unmended', inRecordings: true,
     reason: 'A custom resource of another version is refused without warnings about its fields.',
     id: /^create Widget:apiVersion$/, sorts: ['warning'],
   },
@@ -54,7 +57,7 @@ const ofWrites: readonly KnownDifference[] = [
     where: /^metadata\.annotations/, ours: /shoal\.dev\/hosts-since/,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'Of the syntax errors of an expression Shoal names the first, in the words of its own parser; the real one goes on.',
     sorts: ['cause'], real: /Syntax error/, ours: /Syntax error/,
   },
@@ -64,8 +67,8 @@ const ofWrites: readonly KnownDifference[] = [
     id: /clientConfig\.service\.name(space)? = /, sorts: ['cause'], where: /[cC]lientConfig\.service\.name(space)?$/,
   },
   {
-    because: 'meant',
-    reason: 'A cause that Kubernetes finds twice is listed once. The message is the same.',
+    because: 'unmended',
+    reason: 'Some causes are listed less often than in Kubernetes, which finds them several times. The message is the same.',
     sorts: ['repeated'],
   },
   {
@@ -74,27 +77,17 @@ const ofWrites: readonly KnownDifference[] = [
     sorts: ['warning'], real: /^$/, ours: /(has no effect|is not supported) in Shoal/,
   },
   {
-    because: 'meant',
-    reason: 'The refusal of a change to a fixed spec has no line-by-line difference of Go structs at its end.',
-    sorts: ['cause'], real: /^Forbidden: .*(may not|immutable).*\n@@ /, ours: /^Forbidden: .*(may not|immutable)/,
-  },
-  {
-    because: 'meant',
+    because: 'unmended',
     reason: 'A patch that names another `uid` is a conflict (409), as an update is, and not invalid (422).',
     id: / metadata\.uid = |uid/, sorts: ['code'], real: /^422 .*metadata\.uid: .*field is immutable/, ours: /^409 .*UID in precondition/,
   },
   {
-    because: 'meant',
-    reason: 'A value of the wrong type is said to want a plain type such as `string`, where Kubernetes has a name of its own for that.',
-    sorts: ['message'], real: /cannot unmarshal .* of type \S*\w\.\w+$/, alike: (text) => text.replace(/ of type \S+$/, ''),
-  },
-  {
-    because: 'meant',
+    because: 'unmended',
     reason: 'An empty list or map is the same as none: a refusal shows it as `null`.',
     sorts: ['cause', 'object'], alike: (text) => text.replaceAll(/\[\]|\{\}/g, 'null'),
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'An empty list is the same as none: nobody owns it.',
     id: / = (empty|absent)$|^(csinode|endpointslice-bare)$/, where: /^metadata\.managedFields/, real: /^\{\}$|"f:(drivers|currentMetrics|devices|endpoints|rules|limits)":\{\}/, ours: /^$/,
   },
@@ -119,19 +112,14 @@ const ofWrites: readonly KnownDifference[] = [
     id: / apply-new metadata\.deletion/, where: /^metadata\.deletion(Timestamp|GracePeriodSeconds)$/,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'A conflict of uids names the key of the object by its resource; some have other keys in etcd.',
     sorts: ['message'], real: /UID in precondition/, alike: (text) => text.replace(/^.*(?=Precondition failed)/, ''),
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'An apply to a scale meets the owner of the replicas under the name `before-first-apply`.',
     id: /^Scale.* apply\/scale|^apply.*scale/, sorts: ['cause'], ours: /before-first-apply/,
-  },
-  {
-    because: 'meant',
-    reason: 'A review with metadata is refused without a copy of that.',
-    id: /Review/, sorts: ['cause'], where: /^metadata$/, alike: (text) => text.replace(/\{.*\}: /, ''),
   },
   {
     because: 'meant',
@@ -139,7 +127,7 @@ const ofWrites: readonly KnownDifference[] = [
     id: /^TokenReview\/ create (status|spec\.token = " a")/, where: /^status/,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'A label selector in an access review is not read, since no rule weighs it.',
     id: /Review.*labelSelector/, where: /^status\.evaluationError$/,
   },
@@ -204,8 +192,8 @@ const ofPods: readonly KnownDifference[] = [
   },
   {
     because: 'meant',
-    reason: 'A field of a feature that is off is dropped with a warning, also from a status, and what held it stays.',
-    id: /stopSignal|Statuses(\[\d+\])? = |lifecycle = /, sorts: ['object', 'cause', 'refused'], where: /stopSignal$|lifecycle$/,
+    reason: 'A field of a feature that is off is dropped from a status too, with a warning.',
+    id: /\/status status\./, sorts: ['object'], where: /Statuses\[\d+\]\.stopSignal$/,
   },
   {
     because: 'meant',
@@ -213,14 +201,9 @@ const ofPods: readonly KnownDifference[] = [
     sorts: ['warning'], real: /^$/, ours: / (was dropped: it|has no effect: its namespace) belongs to the feature /,
   },
   {
-    because: 'meant',
-    reason: 'Who writes only one of `podIP` and `podIPs`, or an empty list of metrics, does not own the list.',
-    id: /\/status status\.(podIP|currentMetrics)/, sorts: ['object'], where: /^metadata\.managedFields/,
-  },
-  {
-    because: 'meant',
-    reason: 'An empty list or map is the same as none, so it is not refused where none is right.',
-    id: /(ephemeralContainers\[\d+\]\.(ports|resizePolicy|restartPolicyRules)|spec\.overhead|\.policies)( = empty|(\[0\]|\.cpu) = absent)$|Autoscaler:spec\.behavior#6$/,
+    because: 'unmended',
+    reason: 'An empty `overhead` is the same as none, so it is not refused.',
+    id: /spec\.overhead( = empty|\.cpu = absent)$/,
     sorts: ['cause', 'accepted'],
   },
   {
@@ -229,12 +212,12 @@ const ofPods: readonly KnownDifference[] = [
     id: /spec\.resources/, sorts: ['object'], where: /^status\.qosClass$/, real: /BestEffort/,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'A refused Pod gets no warning of its AppArmor annotation.',
     id: /^Pod\/annotated /, sorts: ['warning'], real: /apparmor.*deprecated since v1\.30/, ours: /^$/,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: "The faults of a Pod's AppArmor annotation come in another order.",
     id: /^Pod\/annotated /, sorts: ['order'], real: /apparmor/,
   },
@@ -254,7 +237,7 @@ const ofPods: readonly KnownDifference[] = [
     id: /spec\.(runtimeClassName|serviceAccount(Name)?) = /, sorts: ['code', 'message'], real: /invalid resource name|resource name may not be empty/,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'A mapping of an extended resource that is listed twice is told of in all its fields.',
     sorts: ['cause'], where: /requestMappings\[\d+\]\.requestName$/, real: /^$/, ours: /^Duplicate/,
   },
@@ -264,12 +247,12 @@ const ofPods: readonly KnownDifference[] = [
     id: /^ReplicationController\/\S+ (?!create|apply-new)\w+ spec\.template/, sorts: ['warning'], real: /^$/,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'A Job whose name cannot be a label is told so for its own labels too, which are those of its template.',
     id: /\bJob[/:]/, sorts: ['cause'], where: /^metadata\.labels$/, real: /^$/,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'A Job that gives up its manual selector is told of all four labels that it lacks.',
     id: /^Job\/\S+ \w+ spec\.manualSelector/, sorts: ['cause'], where: /labels\[batch\.kubernetes\.io\//, real: /^$/,
   },
@@ -279,9 +262,9 @@ const ofPods: readonly KnownDifference[] = [
     id: /^Job\/indexed /, sorts: ['code'], real: /^500 /, ours: /^422 /,
   },
   {
-    because: 'meant',
-    reason: 'The options of an eviction are read as those of a deletion: an empty one is none, and a wrong `dryRun` is invalid, not an internal error.',
-    id: /^Eviction\/.* deleteOptions\.(dryRun|propagationPolicy = ""|preconditions\.resourceVersion = "")/, sorts: ['code', 'accepted'],
+    because: 'unmended',
+    reason: 'The options of an eviction are read as those of a deletion: an empty policy is none, and a wrong `dryRun` is invalid, not an internal error.',
+    id: /^Eviction\/.* deleteOptions\.(dryRun|propagationPolicy = "")/, sorts: ['code', 'accepted'],
   },
 ]
 
@@ -293,7 +276,7 @@ const ofNetworksAndStorage: readonly KnownDifference[] = [
     id: /^Node\/\S+ \S+ spec(\.podCIDRs?(\[0\])?)? = |^node$/, sorts: ['object', 'accepted', 'cause'], where: /(spec\.|f:)podCIDRs?$/,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'A new Node is tainted by its conditions alone, not as not ready until a controller has seen them.',
     sorts: ['object'], where: /^spec\.taints$/, real: /node\.kubernetes\.io\/not-ready/,
   },
@@ -313,19 +296,9 @@ const ofNetworksAndStorage: readonly KnownDifference[] = [
     id: /^Service\/\S+ \S+ spec\.ports/, sorts: ['code', 'cause'], real: /^500 duplicate nodePort|^Duplicate value: 3\d{4}$/,
   },
   {
-    because: 'meant',
-    reason: "The refusal of a change to an attachment shows the volume's spec as it was sent, not as a Go struct.",
-    id: /^VolumeAttachment\//, sorts: ['cause'], where: /^spec$/, real: /"InlineVolumeSpec":\{.*field is immutable$/, ours: /field is immutable$/,
-  },
-  {
-    because: 'meant',
+    because: 'unmended',
     reason: "A change to what is fixed in a claim or a volume is refused with all its faults; Kubernetes leaves one out.",
     id: /^PersistentVolume(Claim)?\/\S+ (?!create)\S+ spec\.(dataSource(Ref)?\.apiGroup|nodeAffinity|resources\.requests)/, sorts: ['cause'], real: /^$/,
-  },
-  {
-    because: 'meant',
-    reason: 'The controller of FlowSchemas writes their condition by an update, not by an apply.',
-    id: /^FlowSchema\//, sorts: ['object'], where: /^metadata\.managedFields\.api-priority-and-fairness-config-consumer-v1\//,
   },
   {
     because: 'meant', inRecordings: true,
@@ -333,7 +306,7 @@ const ofNetworksAndStorage: readonly KnownDifference[] = [
     id: /^create FlowSchema:metadata\.name/, sorts: ['accepted'], real: /must equal the fixed value/,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'Of a ServiceCIDR, who writes the spec owns nothing of the status, and the reverse.',
     id: /^ServiceCIDR\/\S+ (\w+\/status spec|(create|apply-new) status)/, sorts: ['object'], where: /^metadata\.managedFields/,
   },
@@ -357,12 +330,12 @@ const ofStories: readonly KnownDifference[] = [
     inStories: true, where: /available: (pod has unbound|persistentvolumeclaim)/, real: /not found(?="?$)/, ours: /preemption: .* for scheduling\./,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: "Endpoints do not carry the time of their last cause, which serves only kube-proxy's metrics.",
     inStories: true, where: /^Endpoint.*last-change-trigger-time/,
   },
   {
-    because: 'meant',
+    because: 'unmended',
     reason: 'The empty EndpointSlice of a Service without Pods is replaced, not filled, so the next one counts from 1.',
     inStories: true, id: /^endpoints-(?!headless|by-hand)/, where: /^EndpointSlice .*: metadata\.generation/,
   },
@@ -417,7 +390,7 @@ const ofDevices: readonly KnownDifference[] = [
     id: /^ResourceSlice\/.*validRange\.step = /, ours: /must be greater than zero/,
   },
   {
-    because: 'meant', reason: 'A message about a claim or a slice shows a list that was sent empty as null.',
+    because: 'unmended', reason: 'A message about a claim or a slice shows a list that was sent empty as null.',
     id: /^Resource(Slice|Claim|ClaimTemplate)\//, sorts: ['cause'], real: /(?<=[: ])\[\](?=[,:}])/, ours: /(?<=[: ])null(?=[,:}])/,
   },
 ]
@@ -426,8 +399,8 @@ const ofDevices: readonly KnownDifference[] = [
 export const knownDifferences: readonly KnownDifference[] = [...ofDevices, ...ofWrites, ...ofPods, ...ofNetworksAndStorage, ...ofStories]
 
 /** The entry that explains a difference in the case or recording with this id. */
-export function explanationOf(id: string, difference: Difference): KnownDifference | undefined {
-  return knownDifferences.find((known) =>
+export function explanationOf(id: string, difference: Difference, list = knownDifferences): KnownDifference | undefined {
+  return list.find((known) =>
     known.inStories !== true
     && (known.sorts?.includes(difference.sort) ?? true)
     && (known.id?.test(id) ?? true)

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { Command } from 'commander'
 import { Reference } from './reference.ts'
 import type { ReferenceOptions } from './reference.ts'
-import { differenceLines, meetsGoal, tally, totalLines } from './report.ts'
+import { differenceLines, meetsGoal, partMeetsGoal, tally, totalLines } from './report.ts'
 import { choose, compare, planCases } from './run.ts'
 import type { Choice } from './run.ts'
 import type { Answer } from './server.ts'
@@ -43,10 +43,11 @@ try {
   console.log(`${cases.length} of ${all.length} requests`)
   const { outcomes, failures } = await compare(reference, cases, options.answers === true ? printAnswers : undefined)
   const counted = tally(outcomes)
-  const needless = cases.length < all.length ? [] : [...counted.covered].filter(([, count]) => count === 0)
+  const isPart = cases.length < all.length
+  const needless = isPart ? [] : [...counted.covered].filter(([, count]) => count === 0)
   const faults = [...failures.map((failure) => `not compared: ${failure}`), ...needless.map(([{ reason }]) => `matches nothing: ${reason}`)]
   console.log([...differenceLines(counted, options.groups, options.width), '', ...totalLines(counted), ...faults].join('\n'))
-  process.exitCode = faults.length === 0 && meetsGoal(counted) ? 0 : 1
+  process.exitCode = faults.length === 0 && (isPart ? partMeetsGoal(counted) : meetsGoal(counted)) ? 0 : 1
 } finally {
   await reference.end()
 }

@@ -16,7 +16,9 @@ export interface Tally {
   readonly requests: number
   /** With every difference counted. */
   readonly strict: Agreement
-  /** With those of the list taken as agreement. */
+  /** With those that are due to newer releases taken as agreement. */
+  readonly sameRelease: Agreement
+  /** With those that are meant taken as agreement too. */
   readonly explained: Agreement
   /** The requests that each entry of the list covers. */
   readonly covered: ReadonlyMap<KnownDifference, number>
@@ -30,15 +32,22 @@ const agreementOf = (outcomes: readonly Outcome[]): Agreement => ({
 })
 
 /** Counts a run. */
-export function tally(outcomes: readonly Outcome[]): Tally {
-  const covered = new Map(knownDifferences.filter((known) => known.inStories !== true && known.inRecordings !== true).map((known) => [known, 0]))
-  const rest = outcomes.map(({ id, differences }) => {
-    const explanations = differences.map((difference) => explanationOf(id, difference))
-    for (const known of new Set(explanations)) if (known !== undefined) covered.set(known, (covered.get(known) ?? 0) + 1)
-    return { id, differences: differences.filter((_, at) => explanations[at] === undefined) }
-  })
-  const unexplained = rest.filter(({ differences }) => differences.length > 0)
-  return { requests: outcomes.length, strict: agreementOf(outcomes), explained: agreementOf(rest), covered, unexplained }
+export function tally(outcomes: readonly Outcome[], list = knownDifferences): Tally {
+  const covered = new Map(list.filter((known) => known.inStories !== true && known.inRecordings !== true).map((known) => [known, 0]))
+  const judged = outcomes.map(({ id, differences }) => ({ id, differences, explanations: differences.map((one) => explanationOf(id, one, list)) }))
+  for (const known of judged.flatMap(({ explanations }) => [...new Set(explanations)])) {
+    if (known !== undefined) covered.set(known, (covered.get(known) ?? 0) + 1)
+  }
+  const without = (...excused: readonly KnownDifference['because'][]): readonly Outcome[] => judged.map(({ id, differences, explanations }) =>
+    ({ id, differences: differences.filter((_, at) => !excused.some((because) => because === explanations[at]?.because)) }))
+  return {
+    requests: outcomes.length,
+    strict: agreementOf(outcomes),
+    sameRelease: agreementOf(without('newer')),
+    explained: agreementOf(without('newer', 'meant')),
+    covered,
+    unexplained: without('newer', 'meant', 'unmended').filter(({ differences }) => differences.length > 0),
+  }
 }
 
 const headings: { readonly [sort in DifferenceSort]: string } = {
@@ -81,7 +90,7 @@ export function differenceLines({ unexplained }: Tally, most: number, width: num
 }
 
 /** The totals: what the list covers, where the rest lies, and the shares. */
-export function totalLines({ requests, strict, explained, covered, unexplained }: Tally): readonly string[] {
+export function totalLines({ requests, strict, sameRelease, explained, covered, unexplained }: Tally): readonly string[] {
   const share = (count: number): string => `${count} (${(Math.floor((10_000 * count) / requests) / 100).toFixed(2)} %)`
   const shares = ({ verdict, whole }: Agreement): string => `the same verdict ${share(verdict)}, the same whole answer ${share(whole)}`
   const byKind = [...Map.groupBy(unexplained, ({ id }) => id.split('/')[0])].sort(([, a], [, b]) => b.length - a.length)
@@ -90,13 +99,22 @@ export function totalLines({ requests, strict, explained, covered, unexplained }
     ...[...covered].filter(([, count]) => count > 0).map(([known, count]) => `${String(count).padStart(6)} known (${known.because}): ${known.reason}`),
     `unexplained (of them verdicts): ${byKind.map(([kind, some]) => `${kind} ${some.length} (${ofVerdict(some)})`).join(', ') || 'none'}`,
     `${requests} requests`,
-    `every difference counted:  ${shares(strict)}`,
-    `without the known ones:    ${shares(explained)}`,
+    `every difference counted:    ${shares(strict)}`,
+    `without the newer ones:      ${shares(sameRelease)}`,
+    `without newer and meant:     ${shares(explained)}`,
   ]
 }
 
-/** The shares that must agree, without the known differences. */
+/** The shares that must agree, without the differences that are meant or due to newer releases. */
 export const goal: Agreement = { verdict: 0.999, whole: 0.99 }
 
-/** Whether a run reaches the goal. */
-export const meetsGoal = ({ requests, explained }: Tally): boolean => explained.verdict >= goal.verdict * requests && explained.whole >= goal.whole * requests
+const reaches = (requests: number, { verdict, whole }: Agreement): boolean => verdict >= goal.verdict * requests && whole >= goal.whole * requests
+
+/** Whether a whole run reaches the goal. */
+export const meetsGoal = ({ requests, explained }: Tally): boolean => reaches(requests, explained)
+
+/** The same for a part of a run. Which of the unmended differences fall into it is chance, so only those count that the list lacks. */
+export function partMeetsGoal({ requests, unexplained }: Tally): boolean {
+  const ofVerdict = unexplained.length - agreementOf(unexplained).verdict
+  return reaches(requests, { verdict: requests - ofVerdict, whole: requests - unexplained.length })
+}

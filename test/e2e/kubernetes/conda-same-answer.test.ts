@@ -1,7 +1,7 @@
 // A seeded sample of the comparison with the real server: see test/compare/README.md.
 import { deepEqual, ok } from 'node:assert/strict'
 import { Reference } from '../../compare/reference.ts'
-import { differenceLines, meetsGoal, tally, totalLines } from '../../compare/report.ts'
+import { differenceLines, partMeetsGoal, tally, totalLines } from '../../compare/report.ts'
 import { choose, compare, planCases } from '../../compare/run.ts'
 import { readShapes } from '../../compare/shapes.ts'
 
@@ -17,6 +17,6 @@ describe('e2e / kubernetes / the same answer', function () {
     const { outcomes, failures } = await compare(reference, cases)
     const counted = tally(outcomes)
     deepEqual([failures, counted.requests], [[], sample])
-    ok(meetsGoal(counted), [...differenceLines(counted, 40, 220), ...totalLines(counted)].join('\n'))
+    ok(partMeetsGoal(counted), [...differenceLines(counted, 40, 220), ...totalLines(counted)].join('\n'))
   })
 })
