@@ -54,22 +54,23 @@ export const largeHeapBytes = 100 * 1024 * 1024
 /** Call once, when the thread has what it runs. `collected` is called when it has given its memory back. */
 export function settle(collected?: () => void): void {
   setTimeout(keepCompiledCode, keepAfterMs).unref()
-  setTimeout(() => collectIf(new Calm(), collected), settledAfterMs - restLooks * lookMs).unref()
+  setTimeout(() => collectIf(new Calm(), collectStart, collected), settledAfterMs - restLooks * lookMs).unref()
 }
 
 /** Gives back what a burst has left that ended some time ago, as soon as nobody would notice. */
 export function collectAfterBurst(collected: () => void): void {
-  collectIf(new Calm(restLooks), collected)
+  collectIf(new Calm(restLooks), collectGarbage, collected)
 }
 
-function collectIf(calm: Calm, collected: (() => void) | undefined): void {
+function collectIf(calm: Calm, collect: () => void, collected: (() => void) | undefined): void {
   const before = performance.eventLoopUtilization()
   const usedBefore = process.cpuUsage()
   setTimeout(() => {
     const { user, system } = process.cpuUsage(usedBefore)
+    const isCalm = calm.look(performance.eventLoopUtilization(before).utilization, (user + system) / 1000 / lookMs)
     // Peers of one machine come to rest together. If all collected at once, the leader would be silent for long enough to be replaced.
-    if (!calm.look(performance.eventLoopUtilization(before).utilization, (user + system) / 1000 / lookMs) || threadsWait()) return collectIf(calm, collected)
-    collectGarbage()
+    if (!isCalm || threadsWait()) return collectIf(calm, collect, collected)
+    collect()
     collected?.()
   }, lookMs).unref()
 }
@@ -84,4 +85,17 @@ export function collectGarbage(): void {
   const collect: unknown = runInNewContext('gc')
   const flavor = getHeapStatistics().used_heap_size < largeHeapBytes ? 'last-resort' : 'regular'
   if (typeof collect === 'function') collect({ type: 'major', execution: 'sync', flavor })
+}
+
+/** V8's own number: it drops the bytecode of a function that has not run during so many collections of the whole heap. */
+const usualCodeAge = 6
+
+/**
+ * Collects the code of the start too, 5 MiB in the main thread: an idle daemon never collects often enough for V8 to find it old.
+ * What has run often stays, and whatever else is called again is compiled again.
+ */
+export function collectStart(): void {
+  setFlagsFromString('--bytecode-old-age=1')
+  collectGarbage()
+  setFlagsFromString(`--bytecode-old-age=${usualCodeAge}`)
 }

@@ -1,5 +1,6 @@
 // A thread stops to give memory back only while the whole daemon has little to do.
 import { deepEqual, equal } from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { Calm, isAtWork } from '../../../../node/platform/tuning/settling.ts'
 
 describe('platform / tuning / settling', () => {
@@ -20,5 +21,22 @@ describe('platform / tuning / settling', () => {
 
   it('lets a few clients finish, but waits no longer than five minutes for them', () => {
     deepEqual([collectsAt([60, 0.1], [60, 0.01]), collectsAt([600, 0.1])], [65, 300])
+  })
+
+  it('drops the code that only the start has run, and leaves the flags of V8 as they were', () => {
+    const script = `
+      import { cachedDataVersionTag, getHeapCodeStatistics } from 'node:v8'
+      import { collectGarbage, collectStart } from '${import.meta.resolve('../../../../node/platform/tuning/settling.ts')}'
+      const bytes = () => getHeapCodeStatistics().bytecode_and_metadata_size
+      collectGarbage()
+      const [flags, empty] = [cachedDataVersionTag(), bytes()]
+      const steps = Array.from({ length: 500 }, (_, at) => new Function('list', 'list.push(' + at + ');' + 'list.push(0);'.repeat(100)))
+      const run = () => steps.reduce((list, step) => (step(list), list), []).length
+      run()
+      const grown = bytes() - empty
+      collectStart()
+      console.log(grown > 500_000, bytes() - empty < grown / 2, run(), cachedDataVersionTag() === flags)`
+    const said = execFileSync(process.execPath, ['--input-type=module', '--disable-warning=ExperimentalWarning', '-e', script], { encoding: 'utf8' })
+    equal(said, 'true true 50500 true\n')
   })
 })
