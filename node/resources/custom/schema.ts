@@ -3,7 +3,7 @@
 // Source: Kubernetes documentation, "Extend the Kubernetes API with CustomResourceDefinitions", structural schemas.
 import { isTrue, listIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
-import type { Json } from '../../objects/json.ts'
+import type { Json, JsonObject } from '../../objects/json.ts'
 import type { JSONSchemaProps, ValidationRule } from '../../objects/generated/apiextensions-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 
@@ -48,6 +48,9 @@ export interface Schema {
   readonly source: JsonOf<JSONSchemaProps>
 }
 
+/** Most schemas are of texts and numbers, and an empty map takes more than all else of one. */
+const noProperties: Schema['properties'] = new Map()
+
 /** Reads a schema as the definition has it. */
 export function readSchema(source: JsonOf<JSONSchemaProps>): Schema {
   const listType = stringIn(source, 'x-kubernetes-list-type')
@@ -57,7 +60,7 @@ export function readSchema(source: JsonOf<JSONSchemaProps>): Schema {
   }
   return {
     type: schemaTypes.find((type) => type === source.type),
-    properties: new Map(Object.entries(isObject(source.properties) ? source.properties : {}).flatMap(([name, value]) => (isObject(value) ? [[name, readSchema(value)]] : []))),
+    properties: isObject(source.properties) ? readProperties(source.properties) : noProperties,
     additional: inner('additionalProperties'),
     items: inner('items'),
     isNullable: isTrue(source, 'nullable'),
@@ -71,6 +74,10 @@ export function readSchema(source: JsonOf<JSONSchemaProps>): Schema {
     rules: objectsIn(source, 'x-kubernetes-validations').map(readRule),
     source,
   }
+}
+
+function readProperties(properties: JsonObject): Schema['properties'] {
+  return new Map(Object.entries(properties).flatMap(([name, value]) => (isObject(value) ? [[name, readSchema(value)]] : [])))
 }
 
 function readRule(source: JsonOf<ValidationRule>, at: number): Rule {

@@ -30,12 +30,14 @@ function shapeOf(schema: Schema): Shape {
 }
 
 function structOf(schema: Schema, implied: ReadonlyMap<string, Shape>): Shape {
-  const shapes = new Map<string, Shape>(implied)
-  for (const [name, property] of schema.properties) if (!implied.has(name)) shapes.set(name, shapeOf(property))
+  // Made when they are first asked for: every cluster has definitions of which nobody writes an object.
+  let shapes: ReadonlyMap<string, Shape> | undefined
+  const all = (): ReadonlyMap<string, Shape> =>
+    shapes ??= new Map([...schema.properties.entries().map(([name, property]) => [name, shapeOf(property)] as const), ...implied])
   return {
     kind: 'struct', isAtomic: schema.isAtomic,
-    field: (name: string): Shape | undefined => shapes.get(name) ?? (schema.keepsUnknown ? untyped : undefined),
-    isExtra: (name) => !shapes.has(name),
+    field: (name: string): Shape | undefined => all().get(name) ?? (schema.keepsUnknown ? untyped : undefined),
+    isExtra: (name) => !all().has(name),
     keyDefault: (name: string): Json | undefined => schema.properties.get(name)?.default,
   }
 }
