@@ -110,9 +110,14 @@ export function every(clock: Clock, intervalMs: number, run: () => void): Timer 
 /** Resolves after `delayMs`. */
 export const delay = (clock: Clock, delayMs: number): Promise<void> => new Promise((resolve) => void clock.after(delayMs, resolve))
 
+/** Each write asks twice, nearly always for the same second as the one before. */
+let lastStamp = { second: Number.NaN, text: '' }
+
 /** RFC 3339 in seconds and UTC, as Kubernetes writes Time. */
 export function timestamp(wallMs: number): string {
-  return `${new Date(wallMs).toISOString().slice(0, 19)}Z`
+  const second = Math.floor(Math.trunc(wallMs) / 1000)
+  if (second !== lastStamp.second) lastStamp = { second, text: `${new Date(wallMs).toISOString().slice(0, 19)}Z` }
+  return lastStamp.text
 }
 
 /** RFC 3339 with microseconds, as Kubernetes writes MicroTime. */

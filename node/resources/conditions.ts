@@ -3,6 +3,7 @@ import { has, numberIn, stringIn } from '../objects/access.ts'
 import type { Condition } from '../objects/generated/meta-v1.ts'
 import { qualifiedName } from '../objects/names.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
+import { byteLength } from './field-checks.ts'
 import type { FieldErrors } from './field-errors.ts'
 
 const statuses = ['False', 'True', 'Unknown']
@@ -15,8 +16,6 @@ const reasonRule = "a condition reason must start with alphabetic character, opt
   + "and must end with an alphanumeric character or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName',  or 'ReasonA,ReasonB',  or 'ReasonA:ReasonB', "
   + `regex used for validation is '${reasonPattern}')`
 
-const bytesOf = (text: string): number => new TextEncoder().encode(text).length
-
 function validateCondition(errors: FieldErrors, condition: JsonOf<Condition>, path: string): void {
   const [type, status, reason] = [stringIn(condition, 'type'), stringIn(condition, 'status'), stringIn(condition, 'reason')]
   errors.each(`${path}.type`, type, qualifiedName(type))
@@ -26,8 +25,8 @@ function validateCondition(errors: FieldErrors, condition: JsonOf<Condition>, pa
   if (!has(condition, 'lastTransitionTime')) errors.required(`${path}.lastTransitionTime`)
   if (reason === '') errors.required(`${path}.reason`)
   else if (!reasonForm.test(reason)) errors.invalid(`${path}.reason`, reason, reasonRule)
-  if (bytesOf(reason) > reasonMostBytes) errors.tooManyBytes(`${path}.reason`, reasonMostBytes)
-  if (bytesOf(stringIn(condition, 'message')) > messageMostBytes) errors.tooManyBytes(`${path}.message`, messageMostBytes)
+  if (byteLength(reason) > reasonMostBytes) errors.tooManyBytes(`${path}.reason`, reasonMostBytes)
+  if (byteLength(stringIn(condition, 'message')) > messageMostBytes) errors.tooManyBytes(`${path}.message`, messageMostBytes)
 }
 
 /** Checks a list of conditions, which has each type once. */

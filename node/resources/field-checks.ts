@@ -39,7 +39,7 @@ export function repetitions(): (text: string) => boolean {
 }
 
 /** The length of a text in UTF-8, by which the API's limits count. */
-export const byteLength = (text: string): number => new TextEncoder().encode(text).length
+export const byteLength = (text: string): number => (/[^\0-\x7f]/.test(text) ? new TextEncoder().encode(text).length : text.length)
 
 /** Keys and values of a map of texts together. */
 export const mapBytes = (map: JsonObject): number => Object.entries(map).reduce((sum, [key, value]) => sum + byteLength(key + String(value)), 0)

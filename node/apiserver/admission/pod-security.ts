@@ -22,10 +22,14 @@ interface Standard {
   readonly version: string
 }
 
+const unlabelled: Standard = { level: 'privileged', version: 'latest' }
+
 const shown = ({ level, version }: Standard): string => `${level}:${version}`
 
 function standardOf(namespace: JsonObject | undefined, mode: 'enforce' | 'warn' | 'audit'): Standard {
-  const label = (name: string): string => stringIn(namespace, 'metadata', 'labels', prefix + name)
+  const labels = objectIn(namespace, 'metadata', 'labels')
+  if (!Object.keys(labels).some((key) => key.startsWith(prefix))) return unlabelled
+  const label = (name: string): string => stringIn(labels, prefix + name)
   // What will be refused is warned of, unless the labels say otherwise.
   const follows = mode === 'warn' && label(mode) === ''
   const level = securityLevels.find((one) => one === label(follows ? 'enforce' : mode)) ?? 'privileged'

@@ -4,6 +4,7 @@ import { has, objectsIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import { isMirrorPod, podReferences } from '../../objects/pods/references.ts'
+import { tokenProjection } from '../../objects/pods/token-projection.ts'
 import { forbidden } from '../status.ts'
 import { findFresh } from './find-fresh.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
@@ -79,22 +80,8 @@ function mountToken(spec: JsonObject, volume: string): JsonObject {
   const volumes: readonly Json[] = Array.isArray(spec['volumes']) ? spec['volumes'] : []
   return {
     ...spec,
-    volumes: knownVolume(spec) === undefined ? [...volumes, tokenVolume(volume)] : volumes,
+    volumes: knownVolume(spec) === undefined ? [...volumes, { name: volume, projected: tokenProjection }] : volumes,
     ...(initContainers === undefined ? {} : { initContainers }),
     ...(containers === undefined ? {} : { containers }),
-  }
-}
-
-function tokenVolume(name: string): JsonObject {
-  return {
-    name,
-    projected: {
-      sources: [
-        { serviceAccountToken: { expirationSeconds: 3607, path: 'token' } },
-        { configMap: { name: 'kube-root-ca.crt', items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
-        { downwardAPI: { items: [{ path: 'namespace', fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.namespace' } }] } },
-      ],
-      defaultMode: 420,
-    },
   }
 }

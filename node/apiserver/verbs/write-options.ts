@@ -53,6 +53,7 @@ function managerErrors(manager: string): readonly FieldError[] {
   if (Buffer.byteLength(manager) > maxFieldManagerBytes) {
     return [{ type: 'FieldValueTooLong', field: 'fieldManager', detail: `Too long: may not be more than ${maxFieldManagerBytes} bytes` }]
   }
+  if (/^[ -~]*$/.test(manager)) return []
   return [...manager.matchAll(/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu)].map(({ 0: character, index }) => {
     const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')
     return { type: 'FieldValueInvalid', field: 'fieldManager', detail: `Invalid value: ${goQuoted(manager)}: invalid character U+${code} (at position ${index})` }

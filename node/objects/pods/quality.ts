@@ -1,7 +1,8 @@
 // The quality of service of a Pod, which follows from its requests and limits of CPU and memory.
 // Source: Kubernetes concepts, Pod quality of service classes.
 import type { PodSpec, ResourceRequirements } from '../generated/core-v1.ts'
-import { type Bound, isPodLevelResource, totalsOf } from './totals.ts'
+import { parseQuantity } from '../quantity.ts'
+import { type Bound, isPodLevelResource } from './totals.ts'
 
 /** The classes, from the one that is ended last to the one that is ended first. */
 export type Quality = 'Guaranteed' | 'Burstable' | 'BestEffort'
@@ -12,7 +13,11 @@ export function hasPodResources({ resources }: PodSpec): boolean {
 }
 
 /** An amount of zero is as good as none. */
-const nanosOf = (resources: ResourceRequirements | undefined, bound: Bound, name: string): bigint => totalsOf(resources?.[bound]).get(name)?.nanos ?? 0n
+function nanosOf(resources: ResourceRequirements | undefined, bound: Bound, name: string): bigint {
+  const text = resources?.[bound]?.[name]
+  const amount = text === undefined ? undefined : parseQuantity(String(text))
+  return typeof amount === 'object' ? amount.nanos : 0n
+}
 
 /** The class of a Pod's spec after its defaults. Resources of the whole Pod decide alone. */
 export function qualityOfService(spec: PodSpec): Quality {

@@ -5,6 +5,7 @@ import type { Release } from '../../base/releases.ts'
 import { isEqual, objectsIn } from '../access.ts'
 import type { Json, JsonObject } from '../json.ts'
 import type { FieldChange } from './changes.ts'
+import { hasOffField } from './off-fields.ts'
 import { pathOf, rewriteFields } from './rewrite.ts'
 import type { Visited } from './rewrite.ts'
 import { spelt } from './spelling.ts'
@@ -56,6 +57,8 @@ function valuesIn(definition: string, object: JsonObject, wanted: FieldChange): 
 
 /** What to store of an object of that definition, which replaces `old`, in a cluster that speaks `release`. */
 export function storable(definition: string, written: JsonObject, old: JsonObject | undefined, release: Release): Storable {
+  const isPlain = release === newestRelease && old === undefined && !hasOffField(definition, written)
+  if (isPlain) return { object: written, warnings: [], refusals: [] }
   const warnings: string[] = []
   const refusals: Storable['refusals'][number][] = []
   // A Deployment finds its ReplicaSet by the template, so that must stay what the Deployment has.

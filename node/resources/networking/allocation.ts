@@ -4,7 +4,7 @@ import { allocationTries } from '../limits.ts'
 import { allocationExhausted, allocationRefused } from '../errors.ts'
 import { required } from '../../../protocol/base/assert.ts'
 import { earlierNetwork, type ObjectRanges } from '../../base/cluster-network.ts'
-import { addressNumber, type AddressRange, addressRange, addressText } from '../../objects/address-ranges.ts'
+import { addressNumber, type AddressRange, addressRange, addressText, plainAddress } from '../../objects/address-ranges.ts'
 import { type Family, familyOf } from '../../objects/services/ip-families.ts'
 import { apiAddressOf, dnsAddressOf } from '../../objects/services/fixed-addresses.ts'
 import { serviceNetworkIpv6 } from '../../objects/services/service-ranges.ts'
@@ -31,15 +31,31 @@ function* inOrder({ first, count }: Span): Generator<number> {
   for (let offset = 0; offset < count; offset += 1) yield first + offset
 }
 
+const keyOfPlain = (address: string): string => `clusterips/${address}`
+
 /** The key of a Service's address: one for all ways to write it. */
 export function addressKey(address: string): string {
-  const number = addressNumber(address)
-  return `clusterips/${number === undefined ? address : addressText(number)}`
+  return keyOfPlain(plainAddress(address) ?? address)
+}
+
+/** The cluster's own network of a family, and its addresses that are never drawn. */
+interface OwnNetwork {
+  readonly range: AddressRange
+  readonly fixed: readonly string[]
+}
+
+/** A cluster has two for good. */
+const ownNetworks = new Map<string, OwnNetwork>()
+
+function ownNetwork(text: string): OwnNetwork {
+  const network = ownNetworks.get(text) ?? { range: required(addressRange(text), 'the network of Services'), fixed: [apiAddressOf(text), dnsAddressOf(text)] }
+  ownNetworks.set(text, network)
+  return network
 }
 
 /** The cluster's own network of a family, then the further ones. These are read only if the first will not do. */
-function* networksOf(family: Family, own: string, further: Iterable<string>): Generator<AddressRange> {
-  yield required(addressRange(own), 'the network of Services')
+function* networksOf(family: Family, own: AddressRange, further: Iterable<string>): Generator<AddressRange> {
+  yield own
   for (const network of further) if (familyOf(network) === family) yield required(addressRange(network), 'a network that was checked')
 }
 
@@ -69,11 +85,12 @@ export function allocateAddress(
   wanted: string, isTaken: (key: string) => boolean, seed: number, family: Family = 'IPv4', ranges: ObjectRanges = earlierNetwork, further: Iterable<string> = [],
 ): string {
   const own = family === 'IPv4' ? ranges.services : serviceNetworkIpv6
-  const networks = networksOf(family, own, further)
+  const { range, fixed } = ownNetwork(own)
+  const networks = networksOf(family, range, further)
   if (wanted === '') {
     for (const address of candidates(networks, seed).map(addressText)) {
       // A further network may lie over the start of the cluster's own.
-      if (!isTaken(addressKey(address)) && address !== apiAddressOf(own) && address !== dnsAddressOf(own)) return address
+      if (!fixed.includes(address) && !isTaken(keyOfPlain(address))) return address
     }
     throw allocationExhausted.make({ range: own })
   }

@@ -5,6 +5,7 @@ import { has, isTrue, mapField, mapItems, numberIn, objectIn, stringIn, withDefa
 import { isObject } from '../../objects/encoding.ts'
 import { specOutline } from '../../objects/pods/outline.ts'
 import { defaultPullPolicy } from '../../objects/pods/pull-policy.ts'
+import { tokenProjection } from '../../objects/pods/token-projection.ts'
 import { type Bound, containersTotal, isPodLevelResource, listOf, totalsOf } from '../../objects/pods/totals.ts'
 import { formatQuantity, parseQuantity } from '../../objects/quantity.ts'
 import { sourceDefaults } from '../storage/volume-sources.ts'
@@ -129,6 +130,7 @@ function handlerDefaults(handler: JsonOf<Pick<Probe, 'httpGet'>>): JsonObject {
 const writtenVolumes = ['secret', 'configMap', 'downwardAPI', 'projected'] as const
 
 function volumeDefaults(volume: JsonOf<Volume>): JsonOf<Volume> {
+  if (volume.projected === tokenProjection) return volume
   if (!Object.values(volume).some(isObject)) return withFields(volume, { emptyDir: {} })
   let result: JsonOf<Volume> = sourceDefaults(volume)
   for (const source of writtenVolumes) result = mapField(result, source, (value) => withDefaults(value, { defaultMode: fileMode }))

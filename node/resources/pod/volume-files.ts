@@ -1,6 +1,7 @@
 // Volumes whose files the kubelet writes from objects and from the Pod itself: what is wrong with one, and which of their files would
 // overwrite each other. Source: Kubernetes concepts, Volumes and Projected volumes.
 import { has, numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
+import { tokenProjection } from '../../objects/pods/token-projection.ts'
 import { goQuoted } from '../field-errors.ts'
 import { validateFieldRef, validateResourceFieldRef } from './downward.ts'
 import { comparedItemsMost } from './limits.ts'
@@ -53,6 +54,7 @@ const projections = ['secret', 'configMap', 'downwardAPI', 'serviceAccountToken'
 
 /** Checks a projected volume. */
 export function validateProjected(errors: FieldErrors, volume: JsonOf<ProjectedVolumeSource>, path: string): void {
+  if (volume === tokenProjection) return
   validateMode(errors, numberIn(volume, 'defaultMode'), `${path}.defaultMode`)
   const files = new Set<string>()
   const takeFile = (item: JsonObject, shown: string): void => {
@@ -118,6 +120,7 @@ function* overlaps(given: readonly File[]): Iterable<string> {
 
 /** What to tell of a volume whose files get in each other's way, or that has a source without content. */
 export function* fileWarnings(volume: JsonOf<Volume>): Iterable<string> {
+  if (volume.projected === tokenProjection) return
   const name = (): string => goQuoted(stringIn(volume, 'name'))
   const sources = objectsIn(volume, 'projected', 'sources')
   for (const source of sources) if (!projections.some((kind) => has(source, kind))) yield `volume ${name()} (Projected) has no sources provided`

@@ -64,7 +64,8 @@ function* allWarnings(pod: JsonOf<PodTemplateSpec>, prefix: string): Iterable<st
   if ((numberIn(spec, 'terminationGracePeriodSeconds') ?? 0) < 0) {
     yield `${path}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`
   }
-  for (const { term, path: own } of podAffinityTerms(spec, path)) if (!has(term, 'labelSelector')) yield `${own}.${matchesNothing}`
+  const terms = has(spec, 'affinity') ? podAffinityTerms(spec, path) : []
+  for (const { term, path: own } of terms) if (!has(term, 'labelSelector')) yield `${own}.${matchesNothing}`
   for (const [at, server] of stringsIn(spec, 'dnsConfig', 'nameservers').entries()) yield* ipWarnings(`${path}.dnsConfig.nameservers[${at}]`, server)
   for (const [at, alias] of objectsIn(spec, 'hostAliases').entries()) yield* ipWarnings(`${path}.hostAliases[${at}].ip`, stringIn(alias, 'ip'))
   yield* unhonouredWarnings(spec, path, containers)
@@ -151,6 +152,7 @@ function clashOf(one: JsonOf<ContainerPort>, other: JsonOf<ContainerPort>): stri
 
 function* portWarnings(containers: readonly PlacedContainer[]): Iterable<string> {
   const ports = containers.flatMap(({ container, path }) => objectsIn(container, 'ports').map((port, at) => ({ port, path: `${path}.ports[${at}]` })))
+  if (ports.length <= 1 && !has(ports[0]?.port, 'hostIP')) return
   const alike = new Map<string, PlacedPort[]>()
   for (const { port, path } of ports) {
     const [name, number, protocol, address] = [stringIn(port, 'name'), numberIn(port, 'containerPort'), stringIn(port, 'protocol'), stringIn(port, 'hostIP')]
