@@ -1,5 +1,6 @@
 // A client of the cluster that kubectl would speak to: by --kubeconfig, KUBECONFIG, the cluster of `shoal up`, kubectl's own file, or the daemon
 // of this machine, in this order.
+import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { createClient } from '../client/client.ts'
 import type { Client } from '../client/client.ts'
@@ -59,9 +60,9 @@ export function transportOptionsOf({ server, certificate, key, token, ...trust }
   return { servers: [server], ...trust, ...keyPair, ...(token === undefined ? {} : { token }) }
 }
 
-/** Runs `use` with a client and closes it afterwards. */
+/** Runs `use` with a client and closes it afterwards. What it writes is one change for `shoal undo`. */
 export async function withClient<T>(context: CliContext, flags: Flags, use: (client: Client) => Promise<T>): Promise<T> {
-  const transport = httpTransport(transportOptionsOf(await accessOf(context, flags)))
+  const transport = httpTransport({ ...transportOptionsOf(await accessOf(context, flags)), session: randomUUID() })
   try {
     return await use(createClient(transport))
   } finally {

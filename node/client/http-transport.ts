@@ -22,6 +22,8 @@ export interface HttpTransportOptions {
   /** The name that the server's certificate must carry, when it is not that of the address. */
   readonly serverName?: string
   readonly userAgent?: string
+  /** Tells the journal of changes which requests are one call of a command, as kubectl does. */
+  readonly session?: string
 }
 
 /** A transport that must be closed. */
@@ -107,6 +109,7 @@ class OverHttp implements HttpTransport {
 
   #asHttp(request: ApiRequest, server: string, token: string | undefined, signal: AbortSignal | undefined): Dispatcher.RequestOptions {
     const headers: { [name: string]: string } = { accept: 'application/json', 'user-agent': this.#options.userAgent ?? 'shoal' }
+    if (this.#options.session !== undefined) headers['kubectl-session'] = this.#options.session
     if (token !== undefined) headers['authorization'] = `Bearer ${token}`
     if (request.body !== undefined) headers['content-type'] = request.contentType ?? 'application/json'
     return {
