@@ -54,15 +54,15 @@ export async function accessOf(context: CliContext, flags: Flags): Promise<Kubec
   return { ...await configuredAccess(context, flags), server: url.origin }
 }
 
-/** The same as the options of a transport. */
+/** The same as the options of a transport. What is written through it is one change for `shoal undo`. */
 export function transportOptionsOf({ server, certificate, key, token, ...trust }: KubeconfigAccess): HttpTransportOptions {
   const keyPair = certificate === undefined || key === undefined ? {} : { certificate, key }
-  return { servers: [server], ...trust, ...keyPair, ...(token === undefined ? {} : { token }) }
+  return { servers: [server], session: randomUUID(), ...trust, ...keyPair, ...(token === undefined ? {} : { token }) }
 }
 
-/** Runs `use` with a client and closes it afterwards. What it writes is one change for `shoal undo`. */
+/** Runs `use` with a client and closes it afterwards. */
 export async function withClient<T>(context: CliContext, flags: Flags, use: (client: Client) => Promise<T>): Promise<T> {
-  const transport = httpTransport({ ...transportOptionsOf(await accessOf(context, flags)), session: randomUUID() })
+  const transport = httpTransport(transportOptionsOf(await accessOf(context, flags)))
   try {
     return await use(createClient(transport))
   } finally {
