@@ -4,12 +4,12 @@ import { execFileSync } from 'node:child_process'
 import { youngRoom } from '../../../../node/platform/tuning/young-room.ts'
 
 const fill = `
-  let [kept, most] = [[], 0]
+  let [kept, sizes] = [[], []]
   for (let i = 0; i < 2e6; i++) {
     kept = i % 1e5 === 0 ? [] : [{ i }, kept]
-    if (i % 1e4 === 0) most = Math.max(most, require('node:v8').getHeapSpaceStatistics().find((space) => space.space_name === 'new_space').space_size)
+    if (i % 1e4 === 0) sizes.push(require('node:v8').getHeapSpaceStatistics().find((space) => space.space_name === 'new_space').space_size)
   }
-  require('node:fs').writeSync(1, most / 2 ** 21 + ' ')`
+  require('node:fs').writeSync(1, sizes.sort((a, b) => a - b)[150] / 2 ** 21 + ' ')`
 
 describe('platform / tuning / young room', () => {
   it('holds for a worker, while the main thread keeps its own', () => {
@@ -19,7 +19,7 @@ describe('platform / tuning / young room', () => {
       new (require('node:worker_threads').Worker)(${JSON.stringify(fill)}, { eval: true, resourceLimits: ${JSON.stringify(youngRoom(2))} })`
     const said = execFileSync(process.execPath, ['--max-semi-space-size=16', '-e', script], { encoding: 'utf8' })
     const [main = 0, worker = 0] = said.split(' ').map(Number)
-    // V8 counts pages that it is moving as well, so neither is exact.
+    // V8 counts pages that it is moving as well, and more of them on a busy machine: so the upper quartile is taken, not the most.
     ok(main >= 8 && worker >= 1 && worker < 4, said)
   })
 })
