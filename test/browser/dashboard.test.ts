@@ -34,7 +34,7 @@ describe('browser / dashboard', () => {
     browser = await startBrowser()
   })
   after(async () => {
-    await browser.close()
+    await browser?.close()
     await cluster.stop()
   })
   afterEach(async () => {

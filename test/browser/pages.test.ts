@@ -25,7 +25,7 @@ describe('browser / pages', () => {
     }
   })
   after(async () => {
-    await browser.close()
+    await browser?.close()
     await cluster.stop()
   })
 

@@ -47,7 +47,7 @@ describe('browser / scale', () => {
     opened = await openPage(browser)
   })
   after(async () => {
-    await browser.close()
+    await browser?.close()
     await cluster.stop()
   })
 

@@ -184,10 +184,11 @@ export class BrowserCluster {
   }
 
   deploy(name: string, replicas: number): Promise<JsonObject> {
+    const ready = name === 'web-server' ? replicas : replicas - 1
     return this.create('/apis/apps/v1/namespaces/default/deployments', {
       metadata: { name, labels: { app: name } },
       spec: { replicas, selector: { matchLabels: { app: name } }, template: { metadata: { labels: { app: name } }, spec: { containers: [{ name: 'main', image: 'example/web:1' }] } } },
-    }, { replicas, readyReplicas: name === 'web-server' ? replicas : replicas - 1, updatedReplicas: replicas, availableReplicas: replicas })
+    }, { replicas, readyReplicas: ready, updatedReplicas: replicas, availableReplicas: ready })
   }
 
   async pod(app: string, i: number, waiting: string): Promise<void> {
