@@ -96,9 +96,9 @@ export class TestCluster {
     return found
   }
 
-  async init(name: string): Promise<TestPeer> {
+  async init(name: string, featureLevel = highestLevel): Promise<TestPeer> {
     await initCluster(this.directory(name), { name, addresses: [], hosts: [], zone: '' }, clock)
-    return this.start(name)
+    return this.start(name, featureLevel)
   }
 
   /** Joins by an invitation of `through`, and starts. */

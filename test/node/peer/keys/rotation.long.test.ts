@@ -56,9 +56,7 @@ describe('peer / rotation of the keys', function () {
   it('waits for the last peer of an older version', async () => {
     const cluster = new TestCluster()
     try {
-      await cluster.init('ant')
-      await cluster.stop('ant')
-      const { peer } = await cluster.start('ant', 2)
+      const { peer } = await cluster.init('ant', 2)
       await peer.agreed.barrier(10_000)
       await rejects(peer.rotation.wish(), rotationNotWished.is)
     } finally {
@@ -73,8 +71,12 @@ describe('peer / rotation of the keys', function () {
       const { peer } = await cluster.join('wit', 'ant', 'witness')
       await eventually('the wish', () => ant.peer.rotation.wish().then(() => true, (error: unknown) => !rotationNotWished.is(error)), 20_000)
       await eventually('new keys', () => ant.peer.rotation.record()?.begunMs !== undefined)
+      // It can ask only once it has connected.
+      await eventually('the witness to know both authorities', async () => {
+        await peer.renewal.look()
+        return peer.identity.authority === ant.peer.keys.authorities()
+      }, 30_000)
       await peer.renewal.look()
-      equal(peer.identity.authority, ant.peer.keys.authorities())
       ok([peer.identity.node, peer.identity.serving].every(({ certificate }) => isSignedBy(certificate, ant.peer.keys.authorityCertificate() ?? '')))
     } finally {
       await cluster.end()
