@@ -84,13 +84,14 @@ export const policyCases: readonly PolicyCase[] = [
     answer: { 'metadata.labels': { app: 'web', tier: 'gold', both: 'gold.NS' } },
   },
   {
-    title: 'a policy that asks for it sees what a later one has added',
+    // The real server asks policies in any order.
+    title: 'a policy that asks for it sees what another has added, and no other is asked twice',
     policies: [
       mutating([label('again', 'string(has(object.spec.initContainers))')], { reinvocationPolicy: 'IfNeeded' }),
-      mutating([label('once', 'string(has(object.spec.initContainers))')]),
+      mutating([label('once', "object.metadata.labels[?'once'].orValue('') + 'x'")]),
       mutating([sidecar]),
     ],
-    answer: { 'metadata.labels.again': 'true', 'metadata.labels.once': 'false' },
+    answer: { 'metadata.labels.again': 'true', 'metadata.labels.once': 'x' },
   },
   {
     title: 'conditions, names and missing parameters that are allowed leave the object alone',

@@ -81,6 +81,7 @@ kind: Pod
 metadata: { name: keeper }
 spec:
   nodeSelector: { shoal.dev/guest: "true" }
+  ${steady}
   terminationGracePeriodSeconds: 0
   containers: [{ name: main, image: 'example.test/by-hand:1', command: [sh, -c, 'echo kept > /data/file; sleep 100000'], volumeMounts: [{ name: data, mountPath: /data }] }]
   volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]
