@@ -372,9 +372,10 @@ export const renewWithinMs = 10_000
 /**
  * The highest feature level that this build knows. 1: sealed keys of the cluster, and levels themselves; 2: removed peers are forgotten;
  * 3: recoveries are proved, and what is signed for newcomers too, and the data key may change; 4: guests; 5: the tunnel, and ranges of a cluster's own;
- * 6: all kinds of Gateway API 1.6; 7: Kubernetes 1.36, see node/base/releases.ts.
+ * 6: all kinds of Gateway API 1.6; 7: Kubernetes 1.36, see node/base/releases.ts;
+ * 8: copies of volumes, turns to reboot, and an agreed time that can be set back.
  */
-export const highestLevel = 7
+export const highestLevel = 8
 
 /** From this level on every peer serves all kinds of Gateway API 1.6; earlier builds would send in plain text what a BackendTLSPolicy wants encrypted. */
 export const gatewayKindsLevel = 6

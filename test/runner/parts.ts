@@ -89,12 +89,20 @@ const sites = allSites.filter((job) => isRoot && (hasMicromamba || !needsConda(j
 const sitesSample = [...named(sites, 'e2e-deploy', 'e2e-start', 'e2e-certificates'), ...sites.filter(needsConda)]
 const longSites = sites.filter((job) => !sitesSample.includes(job))
 
-/** Today's Kubernetes, held against its own programs and those of strangers. Files named `.long` are too long for CI. */
-const allKubernetes = clusterJobs('test/e2e/kubernetes', ['conda-strangers'])
-  .map((job): Job => ({ ...job, after: [sitePrograms.name, ...(needsConda(job) ? [condaPrograms.name] : [])] }))
-const kubernetes = allKubernetes.filter((job) => isRoot && (hasMicromamba || !needsConda(job)))
-const longKubernetes = kubernetes.filter(({ name }) => name.endsWith('.long'))
-const kubernetesSample = kubernetes.filter((job) => !longKubernetes.includes(job))
+const afterDownloads = (job: Job): Job => ({ ...job, after: [sitePrograms.name, ...(needsConda(job) ? [condaPrograms.name] : [])] })
+const canRun = (job: Job): boolean => isRoot && (hasMicromamba || !needsConda(job))
+/** Files named `.long` are too long for CI. */
+const isLong = ({ name }: Job): boolean => name.endsWith('.long')
+
+/** Today's Kubernetes, held against its own programs and those of strangers. */
+const allKubernetes = clusterJobs('test/e2e/kubernetes', ['conda-strangers']).map(afterDownloads)
+const kubernetes = allKubernetes.filter(canRun)
+
+/** A cluster that is left alone: lost disks, pressure, reboots, wrong clocks, proxies. */
+const allUnattended = clusterJobs('test/e2e/unattended', []).map(afterDownloads)
+const unattended = allUnattended.filter(canRun)
+
+const withRealPrograms = [...kubernetes, ...unattended]
 
 /** `shoal add` against sshd and sudo, which need a real root. e2e-start is their sample. */
 const addSample: Job = { name: 'add-sample', command: 'mocha test/e2e/adding/sample.test.ts', cores: 2 * clusterCores, after: [images.name] }
@@ -124,9 +132,9 @@ const ifRoot = (...jobs: readonly Job[]): readonly Job[] => (isRoot ? jobs : [])
 
 const npmTest = [types, sim, unit, ...cluster]
 /** What CI runs whole. */
-const whole = [...npmTest, ...ifRoot(asUser, browser), ...sitesSample, ...kubernetesSample, ...apart.filter((job) => !installations.includes(job))]
+const whole = [...npmTest, ...ifRoot(asUser, browser), ...sitesSample, ...withRealPrograms.filter((job) => !isLong(job)), ...apart.filter((job) => !installations.includes(job))]
 /** What is too long for CI. */
-const long = [mutants, membershipScale, ...ifRoot(...packaged), chaos, ...installations, ...longSites, ...longKubernetes, ...ifRoot(...longRootClusters, addSample, add, compose, machines)]
+const long = [mutants, membershipScale, ...ifRoot(...packaged), chaos, ...installations, ...longSites, ...withRealPrograms.filter(isLong), ...ifRoot(...longRootClusters, addSample, add, compose, machines)]
 
 /** Groups of jobs, in the order in which they start. The name of a job is a part as well. */
 export const parts: { readonly [name: string]: readonly Job[] } = {
@@ -138,6 +146,7 @@ export const parts: { readonly [name: string]: readonly Job[] } = {
   packaged,
   sites,
   kubernetes,
+  unattended,
   ci: [...npmTest, mutantsSample, ...ifRoot(composeSample, machineImage), ...whole, ...ifRoot(machine)],
   long,
   all: [...whole, ...long],
@@ -146,7 +155,7 @@ export const parts: { readonly [name: string]: readonly Job[] } = {
 /** Every job, also those that only root can run. */
 export const allJobs: readonly Job[] = [...new Set([
   images, ...Object.values(parts).flat(), ...allRootClusters, asUser, browser, compose, composeSample, machineImage, machines, machine, add, addSample,
-  sitePrograms, condaPrograms, ...allSites, ...allKubernetes,
+  sitePrograms, condaPrograms, ...allSites, ...allKubernetes, ...allUnattended,
 ])]
 
 /** The jobs of a part, or the job of that name; undefined if there is neither. */
