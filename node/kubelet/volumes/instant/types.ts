@@ -1,0 +1,42 @@
+// What those who copy a volume ask for: a folder that holds all its files as they were at one instant, while its Pods go on.
+// How that folder comes about is the affair of instants.ts.
+
+/** A command that runs in a container of the volume's Pod before the instant. If it fails or takes too long, there is no instant. */
+export interface Hook {
+  readonly command: readonly string[]
+  /** Without it, the first container that mounts the volume. */
+  readonly container?: string | undefined
+  readonly timeoutMs: number
+}
+
+export interface InstantWish {
+  /** It runs once in each Pod that runs with the volume, and not at all if there is none. */
+  readonly hook?: Hook | undefined
+  /** Whether more instants will follow. What makes the next one quick then stays on the disk, until `forget`. */
+  readonly isRepeated?: boolean | undefined
+  readonly signal?: AbortSignal | undefined
+}
+
+/** A volume as of one instant. */
+export interface Instant {
+  /**
+   * Only to be read. It is the same path each time. A file whose content differs from the instant before has another inode, size,
+   * mtime or ctime, and the others keep theirs: so restic must not be told to ignore inodes or ctimes.
+   */
+  readonly folder: string
+  /** By the wall clock. All that was written before is in the folder. */
+  readonly atMs: number
+  /** How long the volume's Pods stood still. */
+  readonly frozenMs: number
+}
+
+/** Instants of the `local-path` volumes of this machine, which are named as their PersistentVolumes are. */
+export interface VolumeInstants {
+  /**
+   * Takes an instant and lends it to `read`. Calls for one volume take turns. A volume that no Pod has used yet is an empty folder.
+   * Rejects with noInstant, whose message says why, and with what `read` rejects with.
+   */
+  use<T>(volume: string, wish: InstantWish, read: (instant: Instant) => Promise<T>): Promise<T>
+  /** No more instants will follow: frees what was kept for them. It is quick if nothing was. */
+  forget(volume: string): Promise<void>
+}
