@@ -6,7 +6,7 @@ export const zones: readonly string[] = [
   'protocol/base', 'protocol/message', 'protocol/membership', 'protocol/consensus', 'protocol/ownership', 'protocol/state', 'protocol/engine', 'protocol/paths',
   'node/base', 'node/platform', 'node/telemetry', 'node/config', 'node/objects', 'node/store', 'node/peer', 'node/identity', 'node/resources',
   'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/kubelet', 'node/network', 'node/backup', 'node/cli', 'node/dashboard',
-  'node/backup/state', 'node/undo', 'node/upgrade', 'node/works', 'node/tunnel', 'node/acme', 'node/deploy', 'node/daemon', 'node/start.ts', 'node/main.ts', 'sim', 'test',
+  'node/backup/state', 'node/undo', 'node/upgrade', 'node/works', 'node/tunnel', 'node/acme', 'node/copies', 'node/deploy', 'node/daemon', 'node/start.ts', 'node/main.ts', 'sim', 'test',
 ]
 
 /** Zone -> what it may import besides itself. `node:*` stands for Node's own modules. */
@@ -48,14 +48,16 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/undo': ['node/base', 'node/objects', 'node/resources', 'node/identity', 'node/client', 'node/store', 'node/peer', 'node:*'],
   'node/upgrade': ['node/base', 'node/platform', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'node:*'],
   'node/acme': ['node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
+  // Its controller makes keys and asks holders, so it is not among the pure ones.
+  'node/copies': ['node/backup', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
   // Runs in the command, never in a daemon.
   'node/deploy': ['node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
   // Beside the pure controllers it runs those that need keys, the state itself or a place for backups.
-  'node/works': ['node/acme', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
+  'node/works': ['node/acme', 'node/copies', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
   'node/cli': ['node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
   // Only what apiserver/dashboard/files.ts serves to browsers.
   'node/dashboard': ['node/objects'],
-  'node/daemon': ['node/tunnel', 'protocol/paths', 'node/backup', 'node/backup/state', 'node/undo', 'node/upgrade', 'node/works', 'node/base', 'node/platform', 'node/telemetry', 'node/config', 'node/objects', 'node/store', 'node/peer', 'node/identity', 'node/resources', 'node/apiserver', 'node/client', 'node/kubelet', 'node/network', 'protocol/base', 'protocol/message', 'protocol/engine', 'node:*'],
+  'node/daemon': ['node/copies', 'node/tunnel', 'protocol/paths', 'node/backup', 'node/backup/state', 'node/undo', 'node/upgrade', 'node/works', 'node/base', 'node/platform', 'node/telemetry', 'node/config', 'node/objects', 'node/store', 'node/peer', 'node/identity', 'node/resources', 'node/apiserver', 'node/client', 'node/kubelet', 'node/network', 'protocol/base', 'protocol/message', 'protocol/engine', 'node:*'],
   'node/main.ts': ['node/start.ts', 'node/platform', 'node:*'],
   'node/start.ts': ['node/daemon', 'node/config', 'node/cli', 'node/platform', 'node/base', 'node/telemetry', 'node:*'],
   // The command `shoal sim` starts it as a process of its own. Of the store it uses the history, for its watches.

@@ -1,0 +1,44 @@
+// The names of what copies are made of: holders, keys and repositories. Pure.
+
+/** The namespace of the Secrets that are named here. */
+export const copiesNamespace = 'kube-system'
+
+/** No Node has a colon in its name. */
+const placePrefix = 'place:'
+
+/** A folder or bucket as a holder, by the Secret that has its address (`to`) and what opens it. */
+export const placeHolder = (secret: string): string => placePrefix + secret
+
+/** The place of the scheduled backups. */
+export const bucketHolder = placeHolder('shoal-backup')
+
+/** The Secret of a holder that is a folder or bucket; undefined for a peer. */
+export const placeSecretOf = (holder: string): string | undefined => (holder.startsWith(placePrefix) ? holder.slice(placePrefix.length) : undefined)
+
+/** A holder as people are told of it. */
+export const holderWords = (holder: string): string => (placeSecretOf(holder) === undefined ? holder : 'the bucket')
+
+/** The type of the Secrets that have the keys of volumes. */
+export const keySecretType = 'shoal.dev/volume-key'
+/** Their one field: the password of the volume's restic repositories. */
+export const keyField = 'password'
+
+const keySecretPrefix = 'volume-key-'
+
+/** The name of the Secret of a key, by the key's id. */
+export const keySecretName = (key: string): string => keySecretPrefix + key
+
+/** The id of the key that a Secret of this name has; undefined for other Secrets. */
+export const keyOfSecret = (name: string): string | undefined => (name.startsWith(keySecretPrefix) ? name.slice(keySecretPrefix.length) : undefined)
+
+/** A repository is named after its key, and numbered: one that is damaged is followed by the next. */
+export const repositoryName = (key: string, generation: number): string => `${key}-${generation}`
+
+/** Whether this is the name of a repository, and so never a path or an option. */
+export const isRepositoryName = (text: string): boolean => /^[0-9a-f]{16}-[1-9]\d{0,8}$/.test(text)
+
+/** The id of the key that opens a repository. */
+export const keyOfRepository = (repository: string): string => repository.slice(0, repository.indexOf('-'))
+
+/** The number of a repository among those of its key. */
+export const generationOf = (repository: string): number => Number(repository.slice(repository.indexOf('-') + 1))

@@ -1,0 +1,26 @@
+// How the annotations about copies are stored: as JSON with a version. Anybody who may write a PersistentVolume can change them, and a
+// guest writes its own, so what cannot be read counts as absent. Pure.
+import { numberIn } from '../../access.ts'
+import type { PersistentVolume } from '../../generated/core-v1.ts'
+import type { Json } from '../../json.ts'
+
+const version = 1
+
+/** The text of an annotation that says this. */
+export const storedText = (value: object): string => JSON.stringify({ version, ...value })
+
+/** What an annotation of the volume says; undefined without it, or if it is not of this version. */
+export function storedIn(volume: PersistentVolume, annotation: string): Json | undefined {
+  const text = volume.metadata.annotations?.[annotation]
+  if (text === undefined) return undefined
+  try {
+    const value: Json = JSON.parse(text)
+    return numberIn(value, 'version') === version ? value : undefined
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error
+    return undefined
+  }
+}
+
+/** A text, or undefined for an empty one. */
+export const unlessEmpty = (text: string): string | undefined => (text === '' ? undefined : text)
