@@ -1,6 +1,5 @@
 // A certificate authority as one account sees it: the steps of RFC 8555 by acme-client, and renewal information (RFC 9773), which that
 // library lacks. Each method is one step and waits for nothing, so that whoever calls can note where it stands in between.
-import { Agent } from 'node:https'
 import type { Client, Order } from 'acme-client'
 import { isTrue, objectIn, stringIn } from '../objects/access.ts'
 import type { AccountSettings } from '../objects/acme/account.ts'
@@ -19,12 +18,10 @@ export interface Directory {
   readonly renewalInfo: string
 }
 
-const agentFor = ({ ca }: AccountSettings): Agent => new Agent(ca === '' ? {} : { ca })
-
 /** Asks the directory; this needs no account. */
 export async function readDirectory(settings: AccountSettings, signal: AbortSignal): Promise<Directory> {
   const { axios } = await library()
-  const { value: { data } } = await asking(agentFor(settings), signal, () => axios.get<JsonObject>(settings.directory))
+  const { value: { data } } = await asking(settings.ca, signal, () => axios.get<JsonObject>(settings.directory))
   if (stringIn(data, 'newOrder') === '') throw authorityFailed.make({ type: '', detail: `${settings.directory} is no ACME directory`, isOutage: false })
   return {
     terms: stringIn(data, 'meta', 'termsOfService'),
@@ -48,11 +45,10 @@ export class Authority {
   readonly #signal: AbortSignal
 
   private constructor(settings: AccountSettings, client: Client, signal: AbortSignal) {
-    const agent = agentFor(settings)
     this.#settings = settings
     this.#signal = signal
     this.#client = client
-    this.#ask = (work) => asking(agent, signal, work)
+    this.#ask = (work) => asking(settings.ca, signal, work)
   }
 
   /** `url` is the account's; undefined if that is still to be found out by `register`. */

@@ -1,17 +1,20 @@
 // How acme-client speaks HTTP for Shoal. The library has one axios for the whole process, sleeps through Retry-After in memory, and keeps
 // only the text of a refusal. Here each call gets its own trust and signal, nothing sleeps, and a refusal keeps its type and its time.
 import { AsyncLocalStorage } from 'node:async_hooks'
-import type { Agent } from 'node:https'
 import { messageOf } from '../base/errors.ts'
 import { objectsIn, stringIn } from '../objects/access.ts'
 import type { JsonObject } from '../objects/json.ts'
+import { type Route, routeTo } from '../platform/outside/requests.ts'
 import { type AuthorityFault, authorityFailed } from './errors.ts'
 import { answerMostBytes, requestTimeoutMs } from './limits.ts'
 
 /** One call of the library, which may make several requests. */
 interface Call {
-  readonly agent: Agent
+  /** PEM; empty for the authorities that the machine trusts. */
+  readonly ca: string
   readonly signal: AbortSignal
+  /** Of its last request. */
+  route?: Route
   /** Of its last answer. */
   retryAfter?: string | undefined
 }
@@ -37,9 +40,11 @@ function takeOver({ defaults, interceptors }: Library['axios']): void {
   // The library's own interceptors are those that repeat requests and sleep.
   interceptors.request.clear()
   interceptors.response.clear()
-  interceptors.request.use((config) => {
+  interceptors.request.use(async (config) => {
     const call = calls.getStore()
-    return Object.assign(config, { httpsAgent: call?.agent, signal: call?.signal, validateStatus: null })
+    const route = await routeTo(new URL(config.url ?? ''), call?.ca)
+    Object.assign(call ?? {}, { route })
+    return Object.assign(config, { httpAgent: route.agent, httpsAgent: route.agent, signal: call?.signal, validateStatus: null })
   })
   interceptors.response.use((answer) => {
     const header: unknown = answer.headers['retry-after']
@@ -70,13 +75,16 @@ export interface Answered<T> {
 }
 
 /** Runs a call of the library. Rejects with `authorityFailed`, unless the signal has ended it. */
-export async function asking<T>(agent: Agent, signal: AbortSignal, work: () => Promise<T>): Promise<Answered<T>> {
-  const call: Call = { agent, signal }
+export async function asking<T>(ca: string, signal: AbortSignal, work: () => Promise<T>): Promise<Answered<T>> {
+  const call: Call = { ca, signal }
   try {
     const value = await calls.run(call, work)
     return { value, retryAfter: call.retryAfter }
   } catch (error) {
     signal.throwIfAborted()
-    throw authorityFailed.is(error) ? error : authorityFailed.make({ type: '', detail: messageOf(error), isOutage: true }, error)
+    if (authorityFailed.is(error)) throw error
+    // axios wraps what the connection failed with.
+    const cause = error instanceof Error ? error.cause ?? error : error
+    throw authorityFailed.make({ type: '', detail: messageOf(call.route?.explain(cause) ?? cause), isOutage: true }, error)
   }
 }

@@ -65,8 +65,9 @@ const isGood = ({ expiresMs }: ProviderTokens): boolean => expiresMs - Date.now(
 
 /** kubectl runs this command for every call, so what speaks to the provider is loaded only here. */
 async function newTokens(context: CliContext, { issuer, clientId, ca, scopes, ports }: Login, refreshToken: string | undefined): Promise<ProviderTokens> {
-  const [{ discoverProvider, machineAuthorities, scopesFor }, { refreshSignIn }, { browserLogin }] = await Promise.all([
+  const [{ discoverProvider, scopesFor }, { refreshSignIn }, { browserLogin }, { machineAuthorities }] = await Promise.all([
     import('../../platform/openid/provider.ts'), import('../../platform/openid/code-flow.ts'), import('./browser-login.ts'),
+    import('../../platform/outside/route.ts'),
   ])
   // The cluster's authority may be that of an address which only the peers use.
   const address = { url: issuer, discoveryUrl: '', ca: [ca, machineAuthorities()].join('\n') }

@@ -1,10 +1,9 @@
 // Requests to an OpenID provider, each limited in time and size, and the document in which it says where its endpoints are.
 // Source: OpenID Connect Discovery 1.0, sections 3 and 4.
 import type { IncomingMessage } from 'node:http'
-import { request } from 'node:https'
-import { getCACertificates } from 'node:tls'
 import { messageOf } from '../../base/errors.ts'
 import { failureCode } from '../failures.ts'
+import { askOutside } from '../outside/requests.ts'
 import { providerFailed } from './errors.ts'
 
 /** A provider that takes longer for one request counts as away. */
@@ -48,9 +47,6 @@ export interface ProviderAnswer {
   readonly text: string
 }
 
-/** PEM of the authorities that Node and the machine's administrator trust. */
-export const machineAuthorities = (): string => [...new Set([...getCACertificates('default'), ...getCACertificates('system')])].join('\n')
-
 async function readAnswer(answer: IncomingMessage): Promise<ProviderAnswer> {
   const chunks: Buffer[] = []
   let sizeBytes = 0
@@ -74,11 +70,8 @@ function wordsOf(error: unknown): string {
 export async function askProvider(url: string, ca: string, { method, headers, body }: ProviderRequest): Promise<ProviderAnswer> {
   if (URL.parse(url)?.protocol !== 'https:') throw providerFailed.make({ url, why: 'the address does not begin with https://' })
   const signal = AbortSignal.timeout(providerTimeoutMs)
-  const trusted = ca || machineAuthorities()
   try {
-    return await readAnswer(await new Promise((resolve, reject) => {
-      request(url, { method, headers, ca: trusted, signal, agent: false }, resolve).on('error', reject).end(body)
-    }))
+    return await readAnswer(await askOutside(new URL(url), { method, headers, body, ca, signal }))
   } catch (error) {
     throw providerFailed.make({ url, why: signal.aborted ? `no answer within ${providerTimeoutMs / 1000} s` : wordsOf(error) }, error)
   }

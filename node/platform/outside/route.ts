@@ -1,0 +1,71 @@
+// How this process reaches a server outside the cluster, such as a bucket, a certificate authority or an OpenID provider: through the
+// machine's proxy or directly, and whom it trusts. Traffic between peers, and to Pods and Services, does not come here.
+import { lookup } from 'node:dns/promises'
+import { isIP } from 'node:net'
+import { setTimeout as delay } from 'node:timers/promises'
+import { getCACertificates } from 'node:tls'
+import { authorityFolders, keptAuthorities, keptProxyVariables } from './kept-settings.ts'
+import { bareHost, liesIn, proxyFor, proxyVariables, speaksOfProxy } from './proxy-settings.ts'
+
+/** Behind a proxy, DNS may not answer for outside names at all. */
+const lookupTimeoutMs = 1_000
+/** A name is looked up once in this time, so that lookups which hang do not fill the thread pool. */
+const lookupKeptMs = 60_000
+
+const lookups = new Map<string, Promise<readonly string[]>>()
+
+let clusterNetworks: () => readonly string[] = () => []
+
+/** Names the networks and addresses of the cluster's peers, Pods and Services. No request to one of them takes the proxy. */
+export function keepDirect(networks: () => readonly string[]): void {
+  clusterNetworks = networks
+}
+
+/** None if the name is not known here; the proxy may know it. */
+async function lookUp(host: string): Promise<readonly string[]> {
+  const found = lookup(host, { all: true }).catch(() => [])
+  const answers = await Promise.race([found, delay(lookupTimeoutMs, [], { ref: false })])
+  setTimeout(() => lookups.delete(host), lookupKeptMs).unref()
+  return answers.map(({ address }) => address)
+}
+
+function addressesOf(host: string): Promise<readonly string[]> {
+  if (isIP(host) !== 0) return Promise.resolve([host])
+  const addresses = lookups.get(host) ?? lookUp(host)
+  lookups.set(host, addresses)
+  return addresses
+}
+
+/** The proxy for a request; undefined if it goes directly. Throws SHOAL_BAD_PROXY. */
+export async function proxyTo(url: URL): Promise<URL | undefined> {
+  const proxy = proxyFor(url, speaksOfProxy(process.env) ? process.env : keptProxyVariables('/'))
+  if (proxy === undefined) return undefined
+  const networks = clusterNetworks()
+  if (networks.length === 0) return proxy
+  const addresses = await addressesOf(bareHost(url))
+  const isInCluster = addresses.some((address) => networks.some((network) => liesIn(address, network)))
+  return isInCluster ? undefined : proxy
+}
+
+/** PEM of the authorities that Node and the machine's administrator trust, those of SSL_CERT_FILE and NODE_EXTRA_CA_CERTS among them. */
+export function machineAuthorities(): string {
+  const all = [...getCACertificates('default'), ...getCACertificates('system'), ...keptAuthorities('/')]
+  return [...new Set(all)].join('\n')
+}
+
+/**
+ * Variables for a program written in Go, such as restic, that talks to this one server. They take the place of the machine's own: spread
+ * them last. Throws SHOAL_BAD_PROXY.
+ */
+export async function outsideEnvironment(server: string): Promise<{ readonly [name: string]: string }> {
+  const proxy = (await proxyTo(new URL(server)))?.href ?? ''
+  const emptied = proxyVariables.flatMap((name) => [name, name.toLowerCase()]).map((name) => [name, ''] as const)
+  const { SSL_CERT_FILE: file, NODE_EXTRA_CA_CERTS: nodesFile, SSL_CERT_DIR: folders } = process.env
+  return {
+    ...Object.fromEntries(emptied),
+    HTTP_PROXY: proxy,
+    HTTPS_PROXY: proxy,
+    SSL_CERT_FILE: file ?? nodesFile ?? '',
+    SSL_CERT_DIR: folders ?? authorityFolders,
+  }
+}
