@@ -1,0 +1,28 @@
+// What objects say of a machine that shuts down in order, in the words of Kubernetes' graceful node shutdown. Pure.
+// Source: Kubernetes concepts, Node Shutdowns.
+import type { Node, NodeCondition } from '../generated/core-v1.ts'
+
+/** Of the condition Ready. */
+export const shuttingDownMessage = 'node is shutting down'
+
+/** The reason and the message of a Pod that has ended for it. */
+export const terminatedByShutdown = { reason: 'Terminated', message: 'Pod was terminated in response to imminent node shutdown.' } as const
+
+/** A condition of our own, since Ready turns Unknown once the machine is off. It is there from the shutdown until the Node is Ready again. */
+export const shutdownType = 'Shutdown'
+
+const holds = (conditions: readonly NodeCondition[] | undefined, type: string): boolean =>
+  conditions?.some((each) => each.type === type && each.status === 'True') === true
+
+/** Whether the Node's kubelet says that it takes Pods. */
+export const isNodeReady = (node: Pick<Node, 'status'>): boolean => holds(node.status?.conditions, 'Ready')
+
+/** Whether the machine shuts down, is off after that, or has not yet come up again. */
+export const isShutDown = (node: Node): boolean => holds(node.status?.conditions, shutdownType) && !isNodeReady(node)
+
+/** The same, or it was so until a moment ago: taints that follow from it may still be there. */
+export const wasShutDown = (node: Node): boolean => holds(node.status?.conditions, shutdownType)
+
+/** Whether a Node other than this one takes new Pods. */
+export const hasOtherNode = (nodes: readonly Node[], name: string): boolean =>
+  nodes.some((node) => node.metadata.name !== name && isNodeReady(node) && node.spec?.unschedulable !== true)
