@@ -31,11 +31,13 @@ import type { DeviceAttempt } from './devices/types.ts'
 import { volumesNotBound } from './errors.ts'
 import { bindingsInFlightMost, podsPerTurn, progressEveryMs, turnMostMs } from './limits.ts'
 import { attemptSeconds, decisionSeconds, pendingPods, scheduleAttempts, schedulingSeconds } from './metrics.ts'
+import { placeVolumes } from './placing/placer.ts'
 import { plugins } from './plugins/registry.ts'
 import { ineligible, planPreemption, type Preemption, preemptionReason } from './preemption.ts'
 import { SchedulingQueue } from './queue.ts'
 import type { Taken } from './queue.ts'
 import { Snapshot, withNominated } from './snapshot.ts'
+import type { ClusterState } from './types.ts'
 import { VolumeBinder } from './volume-binder.ts'
 
 /** The name of the work in the assignment table. */
@@ -155,6 +157,7 @@ class Scheduler implements Term {
         const claims = claimKeysOf(pod)
         return changed === undefined ? claims.length > 0 : claims.includes(changed)
       })),
+      placeVolumes({ ...this.#deps, client: this.#client, informers: this.#informers, cluster: () => this.#cluster() }),
     )
     this.#reportProgress()
     this.#beat = every(this.#deps.clock, progressEveryMs, () => this.#reportProgress())
@@ -246,14 +249,18 @@ class Scheduler implements Term {
     metrics.histogram(attemptSeconds).observe({ result, profile: schedulerName }, (clock.bootMs() - startedMs) / 1000)
   }
 
+  #cluster(): ClusterState {
+    const namespaces = this.#informers.of(namespaceType).cache
+    return this.#snapshot.cluster({ namespaceLabels: (name) => namespaces.get(name)?.metadata.labels, suspects: this.#suspects(), volumes: this.#volumes.state })
+  }
+
   #schedule(taken: Taken): void {
     const { key, pod } = taken
     const { clock, metrics, random } = this.#deps
     const startedMs = clock.bootMs()
     const devices = this.#devices.attempt(pod)
     if (devices === 'later') return this.#queue.failed(key, pod, 'refused')
-    const namespaces = this.#informers.of(namespaceType).cache
-    const everything = this.#snapshot.cluster({ namespaceLabels: (name) => namespaces.get(name)?.metadata.labels, suspects: this.#suspects(), volumes: this.#volumes.state })
+    const everything = this.#cluster()
     // Who is on its way to a node counts there already.
     const nominated = [...this.#nominated.values()].filter((one) => !this.#snapshot.isAssumed(one))
     const cluster = { ...everything, devices: devices?.plan, nodes: withNominated(everything.nodes, pod, nominated) }

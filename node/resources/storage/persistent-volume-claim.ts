@@ -4,6 +4,7 @@ import { has, mapField, objectIn, stringIn, stringsIn, withDefaults, withFields,
 import { dnsLabel, dnsSubdomain, qualifiedName } from '../../objects/names.ts'
 import { compareQuantities, quantity } from '../../objects/quantity.ts'
 import { claimProtection } from '../../objects/volumes/annotations.ts'
+import { previousVolume, replaceVolume } from '../../objects/volumes/replacing/annotations.ts'
 import { age, name } from '../cells.ts'
 import { checkUnlessEmpty, requireFields } from '../field-checks.ts'
 import { defineKind, isDeleting } from '../kind.ts'
@@ -108,14 +109,21 @@ function validateShrinking(errors: FieldErrors, claim: Claim, old: Claim): void 
   }
 }
 
+/** A claim without a volume may be given one. Shoal's own: one that has asked for another gets it in the write that names the one before. */
+function mayGetVolume(claim: Claim, old: Claim): boolean {
+  const had = stringIn(old, 'spec', 'volumeName')
+  const isAsked = stringIn(old, 'metadata', 'annotations', replaceVolume) === had
+  const isSaid = stringIn(claim, 'metadata', 'annotations', previousVolume) === had && stringIn(claim, 'spec', 'volumeName') !== ''
+  return had === '' || (isAsked && isSaid)
+}
+
 function validateUpdate(errors: FieldErrors, claim: Claim, old: Claim): void {
   const spec = objectIn(claim, 'spec')
   const before = withSources(objectIn(old, 'spec'))
   const annotated = (one: Claim): string => stringIn(one, 'metadata', 'annotations', olderClassAnnotation)
   const hasMovedToField = annotated(claim) === '' && spec.storageClassName === annotated(old)
   if (!hasMovedToField) errors.immutable(`metadata.annotations.${olderClassAnnotation}`, annotated(claim), annotated(old))
-  // A claim without a volume may be given one.
-  const named = withFields(before, { volumeName: stringIn(before, 'volumeName') === '' ? spec.volumeName : before.volumeName })
+  const named = withFields(before, { volumeName: mayGetVolume(claim, old) ? spec.volumeName : before.volumeName })
   const changed = shownChange('PersistentVolumeClaimSpec', withoutAllowedChanges(spec, before, stringIn(claim, 'status', 'phase') === 'Bound'), named, 'spec')
   if (changed !== undefined) {
     errors.forbidden('spec', `spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n${changed}`)

@@ -3,6 +3,7 @@
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
 import { claimKeysOf, claimsOf } from '../../objects/volumes/claims.ts'
 import { classNameOf, isBound, isDelayed, reaches } from '../../objects/volumes/matching.ts'
+import { whyClosed } from '../../objects/volumes/replacing/annotations.ts'
 import { isFromOwnSnapshot } from '../../objects/volumes/snapshots.ts'
 import { type NodeState, perNode, type Plugin, reject, type Verdict } from '../types.ts'
 import { assignVolumes, hasStorage, type VolumeState } from '../volumes.ts'
@@ -28,6 +29,9 @@ function sortClaims(pod: Pod, volumes: VolumeState): PodClaims | string {
     if (claim === undefined) return isEphemeral ? `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"` : `persistentvolumeclaim "${name}" not found`
     if (claim.status?.phase === 'Lost') return `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec?.volumeName}"`
     if (claim.metadata.deletionTimestamp !== undefined) return `persistentvolumeclaim "${name}" is being deleted`
+    const volume = volumes.volume(claim.spec?.volumeName ?? '')
+    const closed = volume === undefined ? undefined : whyClosed(volume)
+    if (closed !== undefined) return `the volume of persistentvolumeclaim "${name}" ${closed}`
     const isNamed = (claim.spec?.volumeName ?? '') !== ''
     if (isBound(claim)) bound.push(claim)
     else if (!isNamed && isDelayed(volumes.storageClass(classNameOf(claim))) && !isFromOwnSnapshot(claim, volumes.storageClass(classNameOf(claim)))) delayed.push(claim)
