@@ -26,6 +26,8 @@ export interface AgentDeps {
   readonly images: Images
   readonly networkReady: () => boolean
   readonly place?: () => NodePlace
+  /** Adds what only the daemon knows of the machine. */
+  readonly amendNode?: (status: NodeStatus, old: NodeStatus | undefined) => NodeStatus
   /** What device plugins bring to the machine. */
   readonly devices: () => DeviceAmounts
   /** Whether the listing of the runtime works. */
@@ -165,7 +167,8 @@ export class NodeAgent {
     const facts = await this.#facts(machine)
     const client = this.#deps.client.resource(nodes)
     const old = await this.#read()
-    const status = nodeStatus(this.#options, facts, old?.status)
+    const own = nodeStatus(this.#options, facts, old?.status)
+    const status = this.#deps.amendNode?.(own, old?.status) ?? own
     const isReady = facts.runtime.ready && facts.runtime.networkReady
     if (old === undefined) {
       await client.create(newNode(this.#options, machine, status)).catch(ifAlreadyExists(undefined))
