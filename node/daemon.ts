@@ -13,6 +13,7 @@ import type { ClusterNetwork } from './base/cluster-network.ts'
 import type { Startable } from './base/lifecycle.ts'
 import type { Logger } from './base/logger.ts'
 import type { Metrics } from './base/metrics.ts'
+import { withOptionsFile } from './config/options-file.ts'
 import { readOptions } from './config/read.ts'
 import { type ControlRoutes, ControlServer } from './daemon/control/control-server.ts'
 import { freshRoutes } from './daemon/control/fresh-routes.ts'
@@ -67,7 +68,7 @@ export async function runDaemon(
   started: () => void,
   peerThread: PeerThread,
 ): Promise<number> {
-  const options = readOptions(settingSpecs, { flags, environment })
+  const options = readOptions(settingSpecs, { flags, environment: withOptionsFile(environment) })
   const level = logLevels.find((known): known is LogLevel => known === options.logLevel) ?? 'info'
   const ground: Ground = { clock: systemClock(), logger: createLogger(level), metrics: createMetrics() }
   const ended = Promise.withResolvers<number>()

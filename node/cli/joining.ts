@@ -2,6 +2,8 @@
 import type { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { DaemonState } from '../base/control.ts'
+import { linesOf, savedText } from '../base/saved-text.ts'
+import { invitationBodyIn, invitationPrefix, invitationText, invitationTextMaxChars } from '../platform/text/invitation.ts'
 import { controlRequest } from './control-client.ts'
 import { badArgument } from './errors.ts'
 
@@ -9,24 +11,37 @@ import { badArgument } from './errors.ts'
 const joinTimeoutMs = 8 * 60_000
 const askEveryMs = 1_000
 
-/** Far more than an invitation has; longer input is refused. */
-const invitationMaxChars = 65_536
+/** The invitation in the text, on one line; undefined if no whole one is there. */
+function wholeInvitationIn(text: string): string | undefined {
+  const body = invitationBodyIn(text)
+  return body === undefined ? undefined : invitationText(body)
+}
+
+/** Reads until an invitation is whole or the input ends. On a terminal an empty line ends it too. */
+async function readPasted(input: Readable & { readonly isTTY?: boolean }): Promise<string> {
+  const chunks: Buffer[] = []
+  let text = ''
+  for await (const chunk of input) {
+    chunks.push(Buffer.from(chunk))
+    text = savedText(Buffer.concat(chunks))
+    const isOver = text.length > invitationTextMaxChars || (input.isTTY === true && /shoal\d+\.[^]*\n\n/i.test(text))
+    if (isOver || wholeInvitationIn(text) !== undefined) break
+  }
+  return text
+}
 
 /**
- * The invitation that `shoal join` was given. For `-` it is the first line of standard input, which other users of the machine do not
- * see in the list of processes. Throws SHOAL_BAD_ARGUMENT.
+ * The invitation that `shoal join` was given. For `-` it comes by standard input, which other users of the machine do not see in the
+ * list of processes. Of a damaged one the daemon says what is wrong. Throws SHOAL_BAD_ARGUMENT.
  */
 export async function invitationOf(argument: string, input?: Readable): Promise<string> {
-  if (argument !== '-') return argument
-  let text = ''
-  for await (const chunk of input ?? process.stdin) {
-    text += String(chunk)
-    if (text.includes('\n') || text.length > invitationMaxChars) break
-  }
-  const [line = ''] = text.split('\n')
-  const isUsable = line.trim() !== '' && line.length <= invitationMaxChars
-  if (!isUsable) throw badArgument.make({ argument: '-', expected: 'an invitation as the first line of standard input' })
-  return line.trim()
+  if (argument !== '-') return wholeInvitationIn(argument) ?? argument
+  const text = await readPasted(input ?? process.stdin)
+  const lines = linesOf(text.trim())
+  const invitation = wholeInvitationIn(text) ?? lines.find((line) => line.includes(invitationPrefix)) ?? lines[0] ?? ''
+  const isUsable = invitation !== '' && text.length <= invitationTextMaxChars
+  if (!isUsable) throw badArgument.make({ argument: '-', expected: 'an invitation on standard input' })
+  return invitation
 }
 
 /** Resolves when the daemon behind the socket is a member. Throws what it refuses. */

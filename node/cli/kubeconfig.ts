@@ -4,6 +4,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { messageOf } from '../base/errors.ts'
+import { savedText } from '../base/saved-text.ts'
 import type { Json } from '../objects/json.ts'
 import { badKubeconfig } from './errors.ts'
 import { type ExecConfig, execCredentials } from './exec-credentials.ts'
@@ -54,7 +55,7 @@ function named(sources: readonly Source[], part: 'context' | 'cluster' | 'user',
 function readText(path: string, file: string): string {
   if (path === file && !existsSync(file)) throw badKubeconfig.make({ file, reason: 'there is no such file' })
   try {
-    return readFileSync(path, 'utf8')
+    return savedText(readFileSync(path))
   } catch (error) {
     throw badKubeconfig.make({ file, reason: messageOf(error) }, error)
   }

@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { messageOf } from '../base/errors.ts'
+import { savedText } from '../base/saved-text.ts'
 import { badKubeconfig } from './errors.ts'
 
 type Fields = { readonly [field: string]: unknown }
@@ -32,7 +33,7 @@ export async function mergeKubeconfig(file: string, text: string): Promise<strin
   const { dump, load } = await import('js-yaml')
   let present: unknown
   try {
-    present = existsSync(file) ? load(readFileSync(file, 'utf8')) ?? {} : {}
+    present = existsSync(file) ? load(savedText(readFileSync(file))) ?? {} : {}
   } catch (error) {
     throw badKubeconfig.make({ file, reason: messageOf(error) }, error)
   }

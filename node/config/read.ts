@@ -29,7 +29,8 @@ export function flagOf(option: OptionSpec): readonly [flag: string, help: string
 function readOne(option: OptionSpec, sources: OptionSources): string | number | boolean | readonly string[] {
   const raw = sources.flags[option.name] ?? sources.environment[environmentName(option)]
   if (raw === undefined) return option.default
-  const text = String(raw)
+  // A file of variables from Windows leaves a carriage return at each.
+  const text = String(raw).trim()
   switch (option.type) {
     case 'string':
       return text
@@ -40,8 +41,8 @@ function readOne(option: OptionSpec, sources: OptionSources): string | number | 
       return items
     }
     case 'flag':
-      if (text === 'true' || text === '1') return true
-      if (text === 'false' || text === '0' || text === '') return false
+      if (/^(true|1)$/i.test(text)) return true
+      if (/^(false|0|)$/i.test(text)) return false
       throw badOption.make({ name: option.name, value: text, expected: 'true or false' })
     case 'integer': {
       const value = Number(text)

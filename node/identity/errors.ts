@@ -11,7 +11,7 @@ export const keyDamaged = defineError<{ readonly path: string }>({
 export const invitationDamaged = defineError<{ readonly why: string }>({
   code: 'SHOAL_INVITATION_DAMAGED',
   message: ({ why }) => `the invitation is damaged: ${why}`,
-  remedy: 'Copy it again, whole and on one line, or make a new one with `shoal token create`.',
+  remedy: 'Copy it again, whole. If it has several lines, run `shoal join -` and paste them. `shoal token create` makes a new one.',
   exitStatus: 2,
 })
 

@@ -1,10 +1,11 @@
 // An invitation is one string that makes a machine a peer: where to ask, which authority to believe, and an Ed25519 seed
 // that proves the right to join. The agreed state keeps only the public key, so reading it does not let anybody in.
 // The string carries a checksum, so that a damaged copy is told from a wrong one.
-import { createHash, randomBytes } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import type { PeerRole } from '../../protocol/base/roles.ts'
+import { invitationBodyIn, invitationPrefix, invitationText, invitationTextMaxChars } from '../platform/text/invitation.ts'
 import { invitationDamaged } from './errors.ts'
-import { invitationMaxAddresses, invitationMaxChars } from './limits.ts'
+import { invitationMaxAddresses } from './limits.ts'
 import { ed25519PublicRaw } from './peer-key.ts'
 
 /** What the string says. */
@@ -31,10 +32,6 @@ export interface InvitationRecord {
   readonly role: PeerRole
 }
 
-const prefix = 'shoal1.'
-const checksumBytes = 4
-const checksum = (body: Uint8Array): Buffer => createHash('sha256').update(body).digest().subarray(0, checksumBytes)
-
 /** A new invitation, still without addresses, and the record that makes it good. */
 export function createInvitation(
   authorityHash: string, terms: { readonly expiresMs: number; readonly uses: number; readonly role: PeerRole },
@@ -52,22 +49,20 @@ export function formatInvitation(invitation: Invitation): string {
   const body = Buffer.from(JSON.stringify([
     invitation.id, invitation.addresses.slice(0, invitationMaxAddresses), Buffer.from(invitation.authorityHash, 'hex').toString('base64url'), Buffer.from(invitation.seed).toString('base64url'),
   ]))
-  return prefix + Buffer.concat([checksum(body), body]).toString('base64url')
+  return invitationText(body)
 }
 
-/** The inverse of formatInvitation; white space around the string is forgiven. Throws SHOAL_INVITATION_DAMAGED. */
+/** The inverse of formatInvitation, also for a string that was wrapped or quoted. Throws SHOAL_INVITATION_DAMAGED. */
 export function parseInvitation(text: string): Invitation {
-  const trimmed = text.trim()
-  if (trimmed.length > invitationMaxChars) throw invitationDamaged.make({ why: 'it is too long' })
-  if (!trimmed.startsWith(prefix)) {
-    throw invitationDamaged.make({ why: /^shoal\d+\./.test(trimmed) ? 'it was made by a newer version of shoal' : `it does not begin with ${prefix}` })
-  }
-  const encoded = trimmed.slice(prefix.length)
-  if (!/^[A-Za-z0-9_-]+$/.test(encoded)) throw invitationDamaged.make({ why: 'it contains characters that do not belong there' })
-  const bytes = Buffer.from(encoded, 'base64url')
-  const body = bytes.subarray(checksumBytes)
-  if (!checksum(body).equals(bytes.subarray(0, checksumBytes))) throw invitationDamaged.make({ why: 'its checksum does not match, so a part is missing or changed' })
+  const body = invitationBodyIn(text)
+  if (body === undefined) throw invitationDamaged.make({ why: damageOf(text) })
   return fields(body)
+}
+
+function damageOf(text: string): string {
+  if (text.length > invitationTextMaxChars) return 'it is too long'
+  if (text.toLowerCase().includes(invitationPrefix)) return 'its checksum does not match, so a part is missing or changed'
+  return /shoal\d+\./.test(text) ? 'it was made by a newer version of shoal' : `it does not begin with ${invitationPrefix}`
 }
 
 function fields(body: Buffer): Invitation {

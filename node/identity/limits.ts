@@ -27,9 +27,6 @@ export const backdateMs = 24 * 3_600_000
 export const renewEarliestShare = 0.5
 export const renewLatestShare = 0.8
 
-/** Longer strings are refused as damaged before they are decoded. */
-export const invitationMaxChars = 4096
-
 /** An invitation carries at most this many addresses; the rest is left out. */
 export const invitationMaxAddresses = 16
 

@@ -7,8 +7,8 @@ import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import { backupDamaged, backupSealed, backupTooLarge, backupTooNew, notABackup, wrongPassphrase } from '../errors.ts'
 import { frameMostBytes, restoreMostBytes } from '../limits.ts'
-import { keyOf, openFrame } from './sealing.ts'
-import { type Backup, type BackupHead, type BackupKeys, formatVersion, type ReadEntry, signature } from './types.ts'
+import { keyOf, openFrame, readingsOf } from './sealing.ts'
+import { type Backup, type BackupHead, type BackupKeys, formatVersion, type ReadEntry, type Seal, signature } from './types.ts'
 import { markBytes, skippableMagic } from './writer.ts'
 
 const expand = promisify(zstdDecompress)
@@ -116,6 +116,16 @@ export async function readBackupHead(content: AsyncIterable<Uint8Array>): Promis
   return (await readHead(new Taker(content))).head
 }
 
+/** Whoever types another passphrase fails at the first frame already. Throws SHOAL_WRONG_PASSPHRASE. */
+async function keyThatOpens(seal: Seal, passphrase: string, head: Uint8Array, firstFrame: Uint8Array): Promise<Buffer> {
+  for (const reading of readingsOf(passphrase)) {
+    const key = await keyOf(seal, reading)
+    // A file that was cut off behind this frame is damaged, and its passphrase right.
+    if ([false, true].some((isLast) => openFrame(key, head, 0, isLast, firstFrame) !== undefined)) return key
+  }
+  throw wrongPassphrase.make({})
+}
+
 export interface Reading {
   /** Which entries are wanted; all unless it says otherwise. */
   readonly keeps?: (key: string) => boolean
@@ -130,7 +140,7 @@ export async function readBackup(content: AsyncIterable<Uint8Array>, passphrase:
   const from = new Taker(content)
   const { head, bytes } = await readHead(from)
   if (head.seal !== undefined && passphrase === undefined) throw backupSealed.make({})
-  const key = head.seal === undefined || passphrase === undefined ? undefined : await keyOf(head.seal, passphrase)
+  let key: Buffer | undefined
   const entries: ReadEntry[] = []
   let keys: BackupKeys | undefined
   let number = 0
@@ -138,10 +148,8 @@ export async function readBackup(content: AsyncIterable<Uint8Array>, passphrase:
   let count = 0
   let keptBytes = 0
   for await (const { frame, isLast } of readFrames(from)) {
+    if (head.seal !== undefined) key ??= await keyThatOpens(head.seal, passphrase ?? '', bytes, frame)
     const packed = key === undefined ? frame : openFrame(key, bytes, number, isLast, frame)
-    // Whoever types another passphrase fails at the first frame already.
-    const isOther = key !== undefined && packed === undefined && number === 0 && openFrame(key, bytes, number, !isLast, frame) === undefined
-    if (isOther) throw wrongPassphrase.make({})
     if (packed === undefined) throw isLast ? cutOff() : backupDamaged.make({ found: 'a part of it was changed' })
     const kept: { readonly line: string; readonly about: Pick<ReadEntry, 'key' | 'revision'> }[] = []
     for (const line of await linesOf(packed)) {

@@ -28,6 +28,16 @@ export function keyOf({ salt, cost }: Seal, passphrase: string): Promise<Buffer>
   })
 }
 
+/**
+ * The passphrase, and what releases that knew no byte order mark read from a file with it: the mark as a first character, or UTF-16 as
+ * if it were UTF-8. Backups were sealed with those.
+ */
+export function readingsOf(passphrase: string): readonly string[] {
+  const marked = `\uFEFF${passphrase}`
+  const inUtf16 = ['\r\n', '\n', ''].flatMap((end) => [Buffer.from(marked + end, 'utf16le'), Buffer.from(marked + end, 'utf16le').swap16()])
+  return [...new Set([passphrase, marked, ...inUtf16.map((bytes) => bytes.toString().split('\n')[0] ?? '')])]
+}
+
 /** Eleven bytes count, and the twelfth marks the last frame. */
 function nonceOf(number: number, isLast: boolean): Buffer {
   const nonce = Buffer.alloc(12)

@@ -67,12 +67,12 @@ export const initVerb: Verb = {
 }
 
 export const joinVerb: Verb = {
-  usage: 'join <invitation>',
+  usage: 'join <invitation...>',
   summary: 'join a cluster by an invitation from `shoal token create`; asks the daemon that runs here, or runs it',
   flags: [],
   takesOptions: true,
-  examples: ['shoal join shoal1.…', 'shoal join shoal1.… --name beta'],
-  run: async (context, [invitation = ''], flags) => become(context, flags, { kind: 'join', invitation: await invitationOf(invitation) }, ['This machine is a peer of the cluster. `shoal status` shows all of them.']),
+  examples: ['shoal join shoal1.…', 'shoal join shoal1.… --name beta', 'shoal join - < mail.txt'],
+  run: async (context, parts, flags) => become(context, flags, { kind: 'join', invitation: await invitationOf(parts.join(' ')) }, ['This machine is a peer of the cluster. `shoal status` shows all of them.']),
 }
 
 const forever = (): Promise<number> => new Promise(() => undefined)

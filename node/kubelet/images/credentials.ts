@@ -1,5 +1,6 @@
 // Credentials for registries from the Pod's imagePullSecrets and from this machine's own files (Kubernetes documentation, Pull an
 // Image from a Private Registry). Pure; malformed secrets count as none.
+import { savedText } from '../../base/saved-text.ts'
 import type { Secret } from '../../objects/generated/core-v1.ts'
 import type { ImageCredentials } from '../runtime/types.ts'
 import { completeImageName } from './names.ts'
@@ -13,15 +14,14 @@ interface AuthEntry {
 
 const isRecord = (value: unknown): value is { readonly [key: string]: unknown } => typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** What base64 says, which is UTF-8 as everything here. Throws for what is none. */
-const textOf = (base64: string): string => Buffer.from(atob(base64), 'latin1').toString()
+/** The text that base64 says, however it was saved. Throws for what is none. */
+const textOf = (base64: string): string => savedText(Buffer.from(atob(base64), 'latin1'))
 
 function entriesOf(secret: Secret): { readonly [server: string]: unknown } {
   const config = secret.data?.['.dockerconfigjson']
   const legacy = secret.data?.['.dockercfg']
   try {
-    // A file may begin with the mark that some editors put there.
-    const parsed: unknown = JSON.parse(textOf(config ?? legacy ?? '').replace(/^\uFEFF/, ''))
+    const parsed: unknown = JSON.parse(textOf(config ?? legacy ?? ''))
     if (!isRecord(parsed)) return {}
     const entries = config === undefined ? parsed : parsed['auths']
     return isRecord(entries) ? entries : {}

@@ -1,5 +1,6 @@
 // The users of basic authentication in a Secret, and which of their password hashes can be checked. Pure; it checks no password.
 // Sources: Apache documentation, "Password Formats"; nginx documentation, `auth_basic_user_file`.
+import { savedText } from '../../base/saved-text.ts'
 import type { Secret } from '../generated/core-v1.ts'
 
 /** A way to hash passwords. */
@@ -24,8 +25,7 @@ export function hashKindOf(hash: string): HashKind | undefined {
 /** The text in a key of a Secret. Editors and shells of Windows write marks of byte order, and UTF-16. */
 export function textIn(secret: Secret, key: string): string {
   const bytes = Uint8Array.from(atob(secret.data?.[key] ?? ''), (character) => character.charCodeAt(0))
-  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : 'utf-8'
-  return new TextDecoder(encoding).decode(bytes)
+  return savedText(bytes)
 }
 
 /** Each user with the hash of the password. Of two lines for one user the first counts. */

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { badArgument, requestRefused } from '../../../node/cli/errors.ts'
 import { invitationOf, joinThrough } from '../../../node/cli/joining.ts'
+import { invitationText } from '../../../node/platform/text/invitation.ts'
 
 describe('cli / joining', function () {
   this.timeout(20_000)
@@ -57,6 +58,17 @@ describe('cli / joining / the invitation', () => {
   it('is the first line of standard input for -', async () => {
     equal(await invitationOf('-', Readable.from(['shoal1', '.x\r\nmore\n'])), 'shoal1.x')
     equal(await invitationOf('-', Readable.from(['shoal1.x'])), 'shoal1.x')
+  })
+
+  it('is found in a mail, also in UTF-16, and the input need not end', async () => {
+    const whole = invitationText(Buffer.from('a body that is long enough to be wrapped'))
+    const mail = `Hello,\r\n\r\n> ${whole.replaceAll(/.{20}/g, '$&\r\n> ')}\r\n\r\nAnn`
+    equal(await invitationOf(mail), whole)
+    for (const bytes of [Buffer.from(mail), Buffer.from(`\uFEFF${mail}`, 'utf16le')]) {
+      const input = new Readable({ read: () => undefined })
+      for (const byte of bytes) input.push(Buffer.of(byte))
+      equal(await invitationOf('-', input), whole)
+    }
   })
 
   it('is neither empty nor endless', async () => {

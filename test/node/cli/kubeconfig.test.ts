@@ -21,6 +21,13 @@ describe('cli / kubeconfig', () => {
       { server: 'https://a:6443', ca: 'CA', certificate: 'CERT', key: 'KEY', token: undefined })
   })
 
+  it('reads what PowerShell has saved of it', async () => {
+    const text = kubeconfig({ cluster: 'c0ffee', server: 'https://a:6443', authority: 'CA', certificate: 'CERT', privateKey: 'KEY' })
+    const clean = await readKubeconfig(file(text))
+    writeFileSync(join(folder, 'config'), `\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le')
+    deepEqual(await readKubeconfig(join(folder, 'config')), clean)
+  })
+
   it('takes the current context, and files beside it', async () => {
     writeFileSync(join(folder, 'ca.pem'), 'CA')
     const text = `

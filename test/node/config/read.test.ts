@@ -14,6 +14,11 @@ const specs = {
 const read = (flags: { readonly [name: string]: string | boolean | undefined }, environment: { readonly [name: string]: string } = {}) => readOptions(specs, { flags, environment })
 
 describe('config / read', () => {
+  it('takes values as files from Windows have them', () => {
+    const { name, rootless, apiPort } = read({}, { SHOAL_NAME: 'alpha\r', SHOAL_ROOTLESS: 'True\r', SHOAL_API_PORT: '7000\r' })
+    deepEqual([name, rootless, apiPort], ['alpha', true, 7000])
+  })
+
   it('takes the default, over it the environment, over both the flag', () => {
     deepEqual(read({}), { name: 'none', listen: ['/ip4/0.0.0.0/tcp/7447'], colours: [], rootless: false, apiPort: 6443 })
     equal(read({}, { SHOAL_API_PORT: '7000' }).apiPort, 7000)

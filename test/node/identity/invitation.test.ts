@@ -22,9 +22,19 @@ describe('identity / invitation', () => {
     why(text.slice(0, -5), /checksum/)
     why(text.replace('shoal1.', ''), /begin/)
     why(text.replace('shoal1.', 'shoal2.'), /newer/)
-    why(`${text}!`, /characters/)
-    why('shoal1.'.padEnd(5000, 'a'), /long/)
-    why('shoal1.', /characters/)
+    why('shoal1.'.padEnd(70_000, 'a'), /long/)
+    why('shoal1.', /checksum/)
+    why('shoal1.a '.repeat(7_000), /checksum/)
+  })
+
+  it('is read however a mail, a chat or a terminal has wrapped and quoted it', () => {
+    const lineEnds = fc.constantFrom('\n', '\r\n', '\r\n> ', '\n> > ', '=\r\n', ' \\\n  ', ' ', '\u200B', '\u00AD', '\u00A0\n| ')
+    const quotes = fc.constantFrom(['', ''], ['"', '"'], ['„', '“'], ['`', '`'], ['_', '_'], ['\uFEFF', '\r\n'], ['Run: shoal join ', '.\nBye, Ann'], ['shoal1.cut\n\n', '\n-- \n'])
+    fc.assert(fc.property(fc.integer({ min: 3, max: 100 }), lineEnds, quotes, (width, lineEnd, [before, after]) => {
+      const wrapped = text.replaceAll(new RegExp(`.{${width}}`, 'g'), (line) => line + lineEnd)
+      assert.deepEqual(parseInvitation(`${before}${wrapped}${after}`), parseInvitation(text))
+    }), { seed: 7, numRuns: 300 })
+    assert.deepEqual(parseInvitation(text.replace('s', 'S')), parseInvitation(text))
   })
 
   it('never accepts a string with one character changed', () => {
