@@ -9,6 +9,9 @@ import type { Metrics } from '../base/metrics.ts'
 import type { Client } from '../client/client.ts'
 import { createEventRecorder } from '../client/event-recorder.ts'
 import type { Informers } from '../client/informers.ts'
+import { nodes as nodeType, services as serviceType } from '../client/resource-types.ts'
+import { clusterNetworks } from '../objects/services/cluster-networks.ts'
+import { keepDirect } from '../platform/outside/route.ts'
 import type { Transport } from '../client/types.ts'
 import { refusedDeed } from '../identity/deeds.ts'
 import { listsImage, namesImage } from '../kubelet/images/names.ts'
@@ -88,6 +91,8 @@ export async function runMachine({ clock, logger, metrics, random, store, peer, 
   const { file: { name, role } } = peer.identity
   const { informers, access } = api
   const { pods: clusterCidr, services, nodePorts } = location.network
+  const [nodeCache, serviceCache] = [informers.of(nodeType).cache, informers.of(serviceType).cache]
+  keepDirect(() => clusterNetworks(location.network, nodeCache.list(), serviceCache.list()))
   const dnsAddress = dnsAddressOf(services)
   const networkLogger = logger.child('network')
   const network = await run(

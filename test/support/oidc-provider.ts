@@ -64,8 +64,7 @@ export class TestProvider {
   }
 
   /** `redirects` are the addresses to which its client may be sent back. Its certificate is also good for the `otherAddresses`. */
-  static async start(redirects: readonly string[] = ['http://localhost:8000'], otherAddresses: readonly string[] = []): Promise<TestProvider> {
-    const host = '127.0.0.1'
+  static async start(redirects: readonly string[] = ['http://localhost:8000'], otherAddresses: readonly string[] = [], host = '127.0.0.1'): Promise<TestProvider> {
     const authority = await createAuthority('provider', Date.now())
     const key = createPrivateKeyPem()
     const cert = await issueCertificate(authority, servingRequest('provider', [host, ...otherAddresses], await createCsr(key)), Date.now())

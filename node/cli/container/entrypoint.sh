@@ -90,8 +90,11 @@ if [ -f /sys/fs/cgroup/cgroup.controllers ]; then
 fi
 
 "$shoal" runtime-config > /run/containerd.toml || exit 1
+# Docker passes its client's proxy on, which is not for registries in the cluster.
+direct=
+[ -z "${HTTPS_PROXY:-}${https_proxy:-}${HTTP_PROXY:-}${http_proxy:-}" ] || direct=$("$shoal" runtime-config --direct) || exit 1
 while :; do
-  containerd -c /run/containerd.toml >> /run/containerd.log 2>&1 9>&-
+  NO_PROXY=$direct containerd -c /run/containerd.toml >> /run/containerd.log 2>&1 9>&-
   say "containerd ended with status $?; see /run/containerd.log"
   sleep 1
 done &

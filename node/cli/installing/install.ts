@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { DaemonState } from '../../base/control.ts'
 import { daemonOptions } from '../../config/options.ts'
+import { badProxy } from '../../platform/outside/errors.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { controlRequest } from '../control-client.ts'
 import { badArgument, daemonUnreachable, installedByApt, installFailed, updateUndone } from '../errors.ts'
@@ -15,6 +16,7 @@ import type { Progress } from '../progress.ts'
 import { comesBack } from './coming-back.ts'
 import { makeDebianPackage } from './debian-package.ts'
 import { defaults, fillProgram, place, runtimeConfig, units } from './machine-files.ts'
+import { type ProxySources, takeAuthorities, takeProxy } from './proxy.ts'
 import { removeCopy, replaceCopy } from './replacing.ts'
 
 export interface InstallOptions {
@@ -28,6 +30,23 @@ export interface InstallOptions {
 
 /** Is there while dpkg looks after the files of Shoal. */
 const aptMark = '/var/lib/dpkg/info/shoal.prerm'
+
+/** Takes over the shell's proxy and authorities. A proxy that Shoal cannot use stops no installation: the machine may do without. */
+export function takeSurroundings(sources: Omit<ProxySources, 'asksMachine'>, progress: Progress): void {
+  const withMachine = { ...sources, asksMachine: !existsSync(join(sources.root, place)) }
+  for (const note of takeAuthorities(withMachine)) progress.step(note)
+  try {
+    for (const note of takeProxy(withMachine)) progress.step(note)
+  } catch (error) {
+    if (!badProxy.is(error)) throw error
+    progress.step(`going on without that proxy: ${error.message}`)
+  }
+}
+
+/** The runtime reads its proxy and its authorities only when it starts. Containers run on. Throws SHOAL_INSTALL_FAILED. */
+export async function restartRuntime(): Promise<void> {
+  if (existsSync('/run/systemd/system') && existsSync('/run/shoal-containerd/containerd.sock')) await systemctl('try-restart', 'shoal-containerd.service')
+}
 
 /** Installs; answers whether the daemon was started. Throws SHOAL_INSTALL_FAILED, SHOAL_INSTALLED_BY_APT, SHOAL_UPDATE_UNDONE. */
 export async function install(options: InstallOptions, progress: Progress): Promise<boolean> {

@@ -2,6 +2,7 @@
 // It makes the mounts, waits until the yard has wired its network, and then keeps containerd, the warden and the daemon running.
 // Pure text; the yard writes and runs it.
 import { dirname, join } from 'node:path'
+import { alwaysDirect } from '../../platform/outside/proxy-settings.ts'
 import { quoted } from '../../platform/standing-shells.ts'
 import type { MachineLayout, YardConfig } from './layout.ts'
 
@@ -51,7 +52,7 @@ ahead() {
   (exec setsid bash -c '{ echo ${daemonNice} > /proc/self/autogroup; renice -n ${daemonNice} $$; } > /dev/null 2>&1; exec "$@"' bash "$@")
 }
 
-supervise containerd containerd -c ${quoted(machine.containerdConfig)} &
+NO_PROXY="\${NO_PROXY:-\${no_proxy:-}},${alwaysDirect.join(',')}" supervise containerd containerd -c ${quoted(machine.containerdConfig)} &
 (
   until [ -S /run/containerd/containerd.sock ] && ctr --address /run/containerd/containerd.sock version > /dev/null 2>&1; do sleep 0.05; done
   for archive in /var/lib/images/*.tar; do

@@ -1,5 +1,6 @@
 // Verbs for scripts that set a machine up: how a running daemon stands, the configuration and first image of a containerd of its
 // own, and the linked program.
+import { directIn } from '../../platform/outside/proxy-settings.ts'
 import { dirname, join } from 'node:path'
 import type { DaemonState } from '../../base/control.ts'
 import { linkProgram } from '../installing/linking.ts'
@@ -23,11 +24,12 @@ export const stateVerb: Verb = {
 export const runtimeConfigVerb: Verb = {
   usage: 'runtime-config',
   summary: "print a configuration for the peer's own containerd",
-  flags: [['--rootless', 'without cgroups']],
+  flags: [['--rootless', 'without cgroups'], ['--direct', 'print its NO_PROXY instead']],
   examples: [],
   hidden: true,
   run: (context, _args, flags) => {
-    context.out(containerdConfig({ cniPlugins: '/usr/lib/cni', runc: flags['rootless'] === true ? runcWithoutGroups(context.main) : undefined }))
+    if (flags['direct'] === true) context.out(directIn(context.environment).join(','))
+    else context.out(containerdConfig({ cniPlugins: '/usr/lib/cni', runc: flags['rootless'] === true ? runcWithoutGroups(context.main) : undefined }))
     return Promise.resolve(0)
   },
 }

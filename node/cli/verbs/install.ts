@@ -1,17 +1,28 @@
 // The verbs that bring Shoal to real machines: install puts this copy in place, bundle makes an archive that can do so without
-// a network, or a Debian package.
+// a network, or a Debian package, and use-proxy says how the machine reaches the outside.
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { badArgument } from '../errors.ts'
 import { makeBundle, peerPackages } from '../installing/bundle.ts'
 import { makeDebianPackage } from '../installing/debian-package.ts'
-import { install, installByDpkg } from '../installing/install.ts'
+import { install, installByDpkg, restartRuntime, takeSurroundings } from '../installing/install.ts'
+import { takeAuthorities, takeProxy } from '../installing/proxy.ts'
 import { lineProgress } from '../progress.ts'
-import type { CliContext, Verb } from '../verb.ts'
+import type { CliContext, Flags, Verb } from '../verb.ts'
 
 const projectOf = (context: CliContext): string => join(dirname(context.main), '..')
 
 const pluginFolders = ['/usr/lib/cni', '/opt/cni/bin'] as const
+
+const caFlag = ['--ca <file>', "your company's certificate authority, if the machine does not trust it yet"] as const
+
+const caOf = (flags: Flags): string | undefined => (typeof flags['ca'] === 'string' ? flags['ca'] : undefined)
+
+function rootOf(flags: Flags, verb: string): string {
+  const root = typeof flags['root'] === 'string' ? flags['root'] : '/'
+  if (root === '/' && process.getuid?.() !== 0) throw badArgument.make({ argument: verb, expected: 'root, or another folder with --root' })
+  return root
+}
 
 export const installVerb: Verb = {
   usage: 'install',
@@ -19,14 +30,16 @@ export const installVerb: Verb = {
   flags: [
     ['--root <folder>', 'put everything below this folder and start nothing, for making images of machines'],
     ['--deb', 'where Shoal came as a Debian package: make one of this copy, and have dpkg install it'],
+    caFlag,
   ],
   examples: ['./shoal install', './shoal install --root /mnt/image'],
   run: async (context, _args, flags) => {
-    const root = typeof flags['root'] === 'string' ? flags['root'] : '/'
-    if (root === '/' && process.getuid?.() !== 0) throw badArgument.make({ argument: 'install', expected: 'root, or another folder with --root' })
+    const root = rootOf(flags, 'install')
     const progress = lineProgress(context.out, () => performance.now())
     const cniPlugins = pluginFolders.find((folder) => existsSync(join(folder, 'bridge'))) ?? pluginFolders[0]
     const options = { project: projectOf(context), node: context.node, root, cniPlugins }
+    // An image is for other machines than this shell's.
+    takeSurroundings({ root, environment: root === '/' ? context.environment : {}, ca: caOf(flags) }, progress)
     if (flags['deb'] === true) {
       await installByDpkg(options, progress)
       return 0
@@ -35,6 +48,21 @@ export const installVerb: Verb = {
     const next = ['Try next:', '  shoal init                # on the first machine, then: shoal token create', '  shoal join <invitation>   # on the others']
     const byHand = ['No systemd runs here. In its place, start:', '  containerd --config /etc/shoal/containerd.toml', '  SHOAL_CRI_ENDPOINT=/run/shoal-containerd/containerd.sock SHOAL_CNI_DIR=/var/lib/shoal/cni shoal daemon', '']
     for (const line of ['', ...(started || root !== '/' ? [] : byHand), ...next]) context.out(line)
+    return 0
+  },
+}
+
+export const useProxyVerb: Verb = {
+  usage: 'use-proxy',
+  summary: "have this machine use the shell's HTTP_PROXY, HTTPS_PROXY, NO_PROXY and certificate authorities, as `install` does (as root)",
+  flags: [caFlag, ['--root <folder>', 'for the image of a machine below this folder']],
+  examples: ['HTTPS_PROXY=http://proxy.example:3128 shoal use-proxy', 'shoal use-proxy --ca company.pem', 'HTTPS_PROXY= HTTP_PROXY= shoal use-proxy'],
+  run: async (context, _args, flags) => {
+    const sources = { root: rootOf(flags, 'use-proxy'), environment: context.environment, asksMachine: true, ca: caOf(flags) }
+    const notes = [...takeProxy(sources), ...takeAuthorities(sources)]
+    if (notes.length > 0 && sources.root === '/') await restartRuntime()
+    for (const note of notes) context.out(note)
+    if (notes.length === 0) context.out('nothing changes: neither the shell nor /etc/environment names a proxy or a new authority')
     return 0
   },
 }

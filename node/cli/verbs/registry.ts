@@ -12,7 +12,7 @@ import { doctorVerb } from './doctor.ts'
 import { demoVerb } from './demo.ts'
 import { downVerb, machineVerb, upVerb, whereVerb } from './machine.ts'
 import { imageLoadVerb } from './image.ts'
-import { bundleVerb, installVerb } from './install.ts'
+import { bundleVerb, installVerb, useProxyVerb } from './install.ts'
 import { linkVerb, pauseImageVerb, runtimeConfigVerb, stateVerb } from './inner.ts'
 import { kubeconfigVerb, leaveVerb, peerRemoveVerb, peerTrustVerb, statusVerb } from './cluster.ts'
 import { keysRotateVerb } from './keys.ts'
@@ -35,7 +35,7 @@ import { ingressVerb } from './web/ingress.ts'
 import { whyVerb } from './why.ts'
 
 export const verbs: readonly Verb[] = [
-  upVerb, demoVerb, downVerb, addVerb, deployVerb, undeployVerb, installVerb, bundleVerb, upgradeVerb, initVerb, joinVerb, leaveVerb, peerRemoveVerb, peerTrustVerb, overlayVerb, doctorVerb, whyVerb, logsVerb, recoverVerb, keysRotateVerb, backupVerb, restoreVerb, diffVerb, undoVerb, tokenCreateVerb, tokenListVerb, tokenDeleteVerb, statusVerb, dashboardVerb, kubeconfigVerb,
+  upVerb, demoVerb, downVerb, addVerb, deployVerb, undeployVerb, installVerb, useProxyVerb, bundleVerb, upgradeVerb, initVerb, joinVerb, leaveVerb, peerRemoveVerb, peerTrustVerb, overlayVerb, doctorVerb, whyVerb, logsVerb, recoverVerb, keysRotateVerb, backupVerb, restoreVerb, diffVerb, undoVerb, tokenCreateVerb, tokenListVerb, tokenDeleteVerb, statusVerb, dashboardVerb, kubeconfigVerb,
   ...userVerbs, ...oidcVerbs, ...auditVerbs,
   ...acmeVerbs, ingressVerb, volumeListVerb, volumeBackupVerb, volumeRestoreVerb, volumeAbandonVerb, imageLoadVerb, simVerb, benchVerb, completionVerb(() => verbs), machineVerb, daemonVerb, yardVerb, relayVerb, whereVerb, stateVerb, runtimeConfigVerb, pauseImageVerb, linkVerb,
 ]

@@ -1,6 +1,8 @@
 // How this process reaches a server outside the cluster, such as a bucket, a certificate authority or an OpenID provider: through the
 // machine's proxy or directly, and whom it trusts. Traffic between peers, and to Pods and Services, does not come here.
 import { lookup } from 'node:dns/promises'
+import http from 'node:http'
+import https from 'node:https'
 import { isIP } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { getCACertificates } from 'node:tls'
@@ -16,9 +18,13 @@ const lookups = new Map<string, Promise<readonly string[]>>()
 
 let clusterNetworks: () => readonly string[] = () => []
 
-/** Names the networks and addresses of the cluster's peers, Pods and Services. No request to one of them takes the proxy. */
+/** Names the networks and addresses of the cluster's peers, Pods and Services. No request to one of them takes a proxy from now on. */
 export function keepDirect(networks: () => readonly string[]): void {
   clusterNetworks = networks
+  // With NODE_USE_ENV_PROXY, Node's default agents would send calls of kubelets to the proxy.
+  if (https.globalAgent.options.proxyEnv === undefined) return
+  http.globalAgent = new http.Agent({ ...https.globalAgent.options, protocol: 'http:', defaultPort: 80, proxyEnv: undefined })
+  https.globalAgent = new https.Agent({ ...https.globalAgent.options, proxyEnv: undefined })
 }
 
 /** None if the name is not known here; the proxy may know it. */
