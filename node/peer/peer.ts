@@ -112,7 +112,7 @@ export class Peer implements Startable {
     this.lease = new OwnLease(self, clock)
     this.clocks = new ClockWatch({ clock, logger, metrics })
     const counter = new ProposalCounter(deps.directory.counter, file.ran > 0 ? afterLoss(clock.wallMs()) : 1)
-    this.agreed = new Agreement({ store, clock, metrics, counter, clocks: this.clocks, send: (order, transfer) => this.#link?.send(order, transfer) }, self)
+    this.agreed = new Agreement({ store, clock, metrics, counter, send: (order, transfer) => this.#link?.send(order, transfer) }, self)
     this.#snapshots = new SnapshotDesk({ store, clock, keeps: (peer) => keptBy(this.#peers.find((record) => record.peer === peer)?.role ?? 'witness') })
     this.#intake = new SnapshotIntake({ store, logger, directory: deps.directory.incoming, makeRoom: () => this.#dropAside() }, () => {
       this.agreed.stateReplaced()

@@ -60,6 +60,8 @@ export interface CoreOptions {
   readonly known: readonly KnownPeer[]
   /** Seed of the engine's chance. */
   readonly seed: number
+  /** The time of entries, less the boot-time clock's; without it the machine's clock gives it. */
+  readonly timeOffsetMs?: number | undefined
   readonly boards: Boards
 }
 
@@ -89,6 +91,8 @@ export type Order =
   /** Asks whether this peer leads and the leases of these peers are over for so long that others may replace what they ran. */
   | { readonly kind: 'leaseOver'; readonly id: number; readonly peers: readonly PeerId[] }
   | { readonly kind: 'certificate'; readonly authority: string; readonly certificate: string }
+  /** As `CoreOptions.timeOffsetMs`, from now on. */
+  | { readonly kind: 'time'; readonly offsetMs: number | undefined }
   /** Addresses outside the tunnel, of members that it does not reach. */
   | { readonly kind: 'detours'; readonly addresses: ReadonlyMap<PeerId, readonly string[]> }
   | { readonly kind: 'answer'; readonly id: number; readonly answer: Answer }

@@ -44,7 +44,9 @@ export class History {
   forget(nowMs: number): readonly PastTransaction[] {
     const forgotten: PastTransaction[] = []
     for (let oldest = this.#past[this.#head]; oldest !== undefined; oldest = this.#past[this.#head]) {
-      if (this.#sizeBytes <= historyBytes && oldest.timeMs >= nowMs - historyMs) break
+      // One of a later time is from before the agreed time was set back, and would keep all behind it.
+      const isRecent = oldest.timeMs >= nowMs - historyMs && oldest.timeMs <= nowMs
+      if (this.#sizeBytes <= historyBytes && isRecent) break
       forgotten.push(oldest)
       this.#past[this.#head++] = undefined
       this.#sizeBytes -= sizeBytes(oldest)

@@ -12,6 +12,7 @@ import { arrivalMs } from '../../../protocol/membership/limits.ts'
 import type { Member } from '../../../protocol/membership/types.ts'
 import type { WorkReport } from '../../../protocol/message/ownership.ts'
 import { type Clock, delay } from '../../base/clock.ts'
+import { ClusterClock } from '../../base/cluster-clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Metrics } from '../../base/metrics.ts'
@@ -83,6 +84,8 @@ export class Core {
   readonly #link: Link<Report, Order>
   readonly #asks: Asks
   readonly #trust: Trust
+  /** For the times of entries, and for strangers' certificates. */
+  readonly #clusterClock: ClusterClock
   readonly #pulse = new Pulse()
   readonly #beats: NoticeBoard<readonly WorkReport[]>
   readonly #statuses: NoticeBoard<EngineStatus>
@@ -110,6 +113,7 @@ export class Core {
     this.#deps = deps
     this.#options = options
     this.#link = link
+    this.#clusterClock = new ClusterClock(deps.clock, options.timeOffsetMs)
     this.#beats = new NoticeBoard(options.boards.beats)
     this.#statuses = new NoticeBoard(options.boards.status)
     this.#alarm = new TickAlarm(deps.clock, () => this.#running?.driver.tick())
@@ -167,7 +171,7 @@ export class Core {
     const refusals = this.#refusals
     const engine = this.#engine(key.peerId, log.recovered, random)
     const addressesOf = (peer: PeerId): readonly string[] => this.#addressesOf(peer)
-    const lanes = new Lanes({ host, trust: this.#trust, clock, random: random.fork(), logger, refusals, addressesOf }, { self: key.peerId, cluster, left: this.#options.left, certificate, role: this.#options.role }, {
+    const lanes = new Lanes({ host, trust: this.#trust, clock: this.#clusterClock, random: random.fork(), logger, refusals, addressesOf }, { self: key.peerId, cluster, left: this.#options.left, certificate, role: this.#options.role }, {
       frames: (from, frames) => driver.receive(from, frames),
       lost: (peer, loss) => {
         logger.debug('there is no connection with a peer any more', { peer, loss })
@@ -185,7 +189,7 @@ export class Core {
     })
     const questions = new Questions({ host, trust: this.#trust, clock, logger, ask, addressesOf })
     const driver = new Driver({
-      engine, log, clock, logger, refusals, soon,
+      engine, log, clock: this.#clusterClock, logger, refusals, soon,
       areProcessorsShort: shortageOf(clock, this.#deps.waitedMs, thriftShare),
       send: (to, frame) => lanes.send(to, frame),
       publish: (batch) => gossip?.publish(batch),
@@ -400,6 +404,7 @@ export class Core {
     // Whatever it says, it lives.
     this.#pulse.beat()
     if (order.kind === 'answer') this.#asks.answered(order.id, order.answer)
+    if (order.kind === 'time') this.#clusterClock.follow(order.offsetMs)
     if (order.kind === 'stop') void this.#stop(order.leave)
     if (running === undefined) return
     switch (order.kind) {
@@ -426,6 +431,7 @@ export class Core {
         for (const peer of this.#book.detoured(order.addresses).keys()) running.host.dropOthers(peer, this.#addressesOf(peer))
         return
       case 'answer':
+      case 'time':
       case 'stop':
         return
       case 'question':

@@ -12,7 +12,6 @@ import type { Clock, Timer } from '../../base/clock.ts'
 import type { Metrics } from '../../base/metrics.ts'
 import { waitedTooLong } from '../../store/errors.ts'
 import type { StateStore } from '../../store/types.ts'
-import type { ClockWatch } from './clock-watch.ts'
 import { noAgreement } from '../errors.ts'
 import { majorityWaitMs } from '../limits.ts'
 import { diskFullGauge, proposalSeconds, quorumGauge } from '../metrics.ts'
@@ -30,7 +29,6 @@ export interface AgreementDeps {
   readonly clock: Clock
   readonly metrics: Metrics
   readonly counter: Pick<ProposalCounter, 'next'>
-  readonly clocks: Pick<ClockWatch, 'agreed'>
   readonly send: (order: Order, transfer?: readonly Uint8Array[]) => void
 }
 
@@ -147,8 +145,7 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
     this.#held = contiguous ? [] : entries
     if (!contiguous) return
     for (const { proposal, result } of store.apply(entries)) {
-      // One that is applied again after a restart began long ago, and says nothing about clocks.
-      if (proposal.peer === this.#self && this.#proposals.applied(proposal.counter, result)) this.#deps.clocks.agreed(store.appliedTimeMs())
+      if (proposal.peer === this.#self) this.#proposals.applied(proposal.counter, result)
     }
   }
 

@@ -61,7 +61,8 @@ export async function packFrames(entries: Iterable<JournalEntry> | AsyncIterable
   }
   for await (const entry of entries) {
     writeEntry(out, entry)
-    lastMs = entry.timeMs
+    // The latest, which is not the last if the agreed time was set back.
+    lastMs = Math.max(lastMs, entry.timeMs)
     if (out.length >= journalFrameBytes) await close()
   }
   if (out.length > 0) await close()

@@ -38,7 +38,14 @@ interface JournalFile {
 const nameOf = (number: number): string => `${String(number).padStart(10, '0')}.journal`
 const numberOf = (name: string): number => (/^\d{10}\.journal$/.test(name) ? Number.parseInt(name, 10) : 0)
 const sizeOf = ({ events }: JournalEntry): number => events.reduce((sum, event) => sum + (event.previous?.value.length ?? 0) + (event.kind === 'put' ? event.value.value.length : 0), 0)
-const isAfter = (a: Pick<JournalEntry, 'timeMs' | 'index'>, b: Pick<JournalEntry, 'timeMs' | 'index'>): boolean => a.timeMs > b.timeMs || (a.timeMs === b.timeMs && a.index > b.index)
+
+type Place = Pick<JournalEntry, 'timeMs' | 'index' | 'revision'>
+
+/** Only revisions always rise: the index may fall with a new incarnation, and the time may be set back. A note of what was missed has none. */
+function isAfter(a: Place, b: Place): boolean {
+  if (a.revision > 0 && b.revision > 0) return a.revision > b.revision
+  return a.index > b.index || a.timeMs > b.timeMs
+}
 
 export class Journal implements ChangeRecorder {
   readonly #logger: Logger
@@ -51,7 +58,7 @@ export class Journal implements ChangeRecorder {
   /** Oldest first; undefined until the directory was read. */
   #files: JournalFile[] | undefined
   /** The newest entry on disk: what is applied again after a restart is there already. */
-  #last: Pick<JournalEntry, 'timeMs' | 'index'> = { timeMs: 0, index: 0 }
+  #last: Place = { timeMs: 0, index: 0, revision: 0 }
   #oldestMs: number | undefined
   #hasFailed = false
 

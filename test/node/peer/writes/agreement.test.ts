@@ -30,7 +30,7 @@ function made(clock: Clock, majorityAt = 0): { agreement: Agreement; store: Stat
   const store = memoryStore({ clock, metrics: noMetrics })
   const sent: number[] = []
   const agreement = new Agreement({
-    store, clock, metrics: noMetrics, clocks: { agreed: () => undefined },
+    store, clock, metrics: noMetrics,
     counter: { next: () => sent.length + 1 },
     send: (order) => {
       if (order.kind === 'propose') sent.push(order.counter)
