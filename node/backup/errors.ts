@@ -21,6 +21,13 @@ export const placeFailed = defineError<{ address: string; doing: string; reason:
   remedy: 'What was there before is untouched, and nothing half-written took its place. Mend the cause and try again.',
 })
 
+/** Reaches people as the cause of SHOAL_BACKUP_PLACE_FAILED. `code` is that of S3, or empty; `isPassing`: it may go well the next time. */
+export const placeRefused = defineError<{ reason: string; code: string; isPassing: boolean }>({
+  code: 'SHOAL_BACKUP_PLACE_REFUSED',
+  message: ({ reason }) => reason,
+  remedy: 'The folder or bucket did not do what it was asked. Mend the cause and try again.',
+})
+
 export const notABackup = defineError<{ reason: string }>({
   code: 'SHOAL_NOT_A_BACKUP',
   message: ({ reason }) => `this is no backup of a cluster: ${reason}`,

@@ -12,7 +12,14 @@ export const unfinishedMs = 24 * 3_600_000
 
 /** A request to a bucket that fails is tried so often in all, each time after a longer pause. */
 export const bucketAttempts = 4
-export const bucketPauseMs = 500
+export const bucketPauseMs = 1_000
+/** An attempt is given up after so long without a byte. One that sends a body also gets the time that 16 kB/s need for it. */
+export const bucketSilenceMs = 300_000
+export const uploadLeastBytesPerMs = 16
+/** A request that is refused is signed again by the server's time, if that differs by more than this. S3 bears 15 minutes. */
+export const skewLeastMs = 60_000
+/** A longer document is refused. A page of a listing has 1,000 keys of at most 1 kB each. */
+export const answerMostBytes = 16 * 1024 * 1024
 
 /** Lines of a backup that are compressed together, before that. Larger: a smaller file; smaller: shorter pauses for others. */
 export const frameBytes = 256 * 1024

@@ -1,96 +1,91 @@
-// A bucket as a place for backups. What fits into one part is one request. The rest goes up part by part, and appears under its name only
-// when the last one is there; an upload that fails is taken back. The client for S3 is loaded with the first request.
-import { Readable } from 'node:stream'
-import { setTimeout as sleep } from 'node:timers/promises'
-import type { S3mini, UploadPart } from 's3mini'
+// A bucket of any server that speaks S3 as a place for backups. It shows a file only when all of it has arrived; whether it has is not
+// taken from the server's word, but read back. The requests are in the folder s3.
+import type { Readable } from 'node:stream'
 import { messageOf, ShoalError } from '../../base/errors.ts'
-import { placeFailed } from '../errors.ts'
-import { bucketAttempts, bucketPauseMs, partBytes, partsMost } from '../limits.ts'
+import { failureCode } from '../../platform/failures.ts'
+import { placeFailed, placeRefused } from '../errors.ts'
+import { partBytes } from '../limits.ts'
 import type { BucketAccess } from './access.ts'
-import type { Kept, Place } from './types.ts'
+import { Written } from './read-back.ts'
+import type { Patience } from './s3/client.ts'
+import type { BucketFiles } from './s3/files.ts'
+import { type ByteRange, byName, type Kept, type Place } from './types.ts'
 
 export class BucketPlace implements Place {
   readonly address: string
   readonly #access: BucketAccess
   readonly #partBytes: number
-  #client: Promise<S3mini> | undefined
+  readonly #patience: Patience | undefined
+  #files: Promise<BucketFiles> | undefined
 
-  constructor(address: string, access: BucketAccess, sizeOfParts = partBytes) {
+  constructor(address: string, access: BucketAccess, sizeOfParts = partBytes, patience?: Patience) {
     this.address = address
     this.#access = access
     this.#partBytes = sizeOfParts
+    this.#patience = patience
   }
 
-  save(name: string, content: AsyncIterable<Uint8Array>): Promise<number> {
+  async save(name: string, content: AsyncIterable<Uint8Array>): Promise<number> {
     const key = this.#access.prefix + name
-    return this.#doing(`save ${name}`, async (client) => {
-      const parts = inParts(content, this.#partBytes)
-      const first = await parts.next()
-      const start = first.done === true ? new Uint8Array() : first.value
-      const second = await parts.next()
-      if (second.done === true) {
-        await again(() => client.putObject(key, start))
-        return start.length
-      }
-      return uploadParts(client, key, [start, second.value], parts)
-    })
+    const written = new Written()
+    await this.#doing(`save ${name}`, (files) => files.put(key, inParts(written.passing(content), this.#partBytes)))
+    const difference = await this.#doing(`read back ${name}`, async (files) => written.differenceTo(await files.get(key)))
+    if (difference === undefined) return written.sizeBytes
+    // Left there, it would pass for the newest backup.
+    const stays = await this.remove(name).then(() => '', (error: unknown) => `; ${messageOf(error)}`)
+    throw placeFailed.make({ address: this.address, doing: `save ${name}`, reason: difference + stays })
   }
 
-  open(name: string): Promise<Readable> {
-    return this.#doing(`read ${name}`, async (client) => {
-      const response = await again(() => client.getObjectResponse(this.#access.prefix + name))
-      if (response?.body == null) throw new TypeError('there is no such file')
-      return Readable.from(response.body, { objectMode: false })
-    })
+  open(name: string, range?: ByteRange): Promise<Readable> {
+    return this.#doing(`read ${name}`, (files) => files.get(this.#access.prefix + name, range))
   }
 
   list(prefix: string): Promise<readonly Kept[]> {
-    const { prefix: folder } = this.#access
-    return this.#doing('list files', async (client) => {
-      const found = await again(() => client.listObjects('/', folder + prefix))
-      if (found === null) throw new TypeError('there is no such bucket')
-      return found
-        .map(({ Key, Size, LastModified }) => ({ name: Key.slice(folder.length), sizeBytes: Size, savedMs: LastModified.getTime() }))
-        .filter(({ name }) => !name.includes('/'))
-        .sort((a, b) => (a.name < b.name ? -1 : 1))
-    })
+    return this.#list(prefix, false)
+  }
+
+  listBelow(folder: string): Promise<readonly Kept[]> {
+    return this.#list(`${folder}/`, true)
+  }
+
+  async folders(folder: string): Promise<readonly string[]> {
+    const prefix = `${this.#access.prefix}${folder}/`
+    const { folders } = await this.#doing('list files', (files) => files.list(prefix, false))
+    return folders.map((name) => name.slice(prefix.length, -1)).sort()
+  }
+
+  async removeBelow(folder: string): Promise<void> {
+    for (const { name } of await this.listBelow(folder)) await this.remove(name)
   }
 
   remove(name: string): Promise<void> {
-    return this.#doing(`remove ${name}`, async (client) => void await again(() => client.deleteObject(this.#access.prefix + name)))
+    return this.#doing(`remove ${name}`, (files) => files.delete(this.#access.prefix + name))
   }
 
-  async #doing<T>(doing: string, act: (client: S3mini) => Promise<T>): Promise<T> {
+  async #list(prefix: string, isDeep: boolean): Promise<readonly Kept[]> {
+    const { prefix: own } = this.#access
+    const found = await this.#doing('list files', (files) => files.list(own + prefix, isDeep))
+    // Consoles of buckets make an empty object for each folder.
+    const files = found.files.filter(({ name }) => !name.endsWith('/'))
+    return files.map((file) => ({ ...file, name: file.name.slice(own.length) })).sort(byName)
+  }
+
+  async #doing<T>(doing: string, act: (files: BucketFiles) => Promise<T>): Promise<T> {
     try {
-      this.#client ??= import('s3mini').then(({ S3mini: Client }) => new Client(this.#access))
-      return await act(await this.#client)
+      this.#files ??= import('./s3/files.ts').then((loaded) => new loaded.BucketFiles(this.#access, this.#patience))
+      return await act(await this.#files)
     } catch (error) {
-      if (error instanceof ShoalError) throw error
-      throw placeFailed.make({ address: this.address, doing, reason: explained(error) }, error)
+      if (error instanceof ShoalError && !placeRefused.is(error)) throw error
+      throw placeFailed.make({ address: this.address, doing, reason: reasonOf(error) }, error)
     }
   }
 }
 
-/** Uploads the parts in order. The bucket shows nothing of them before the end. */
-async function uploadParts(client: S3mini, key: string, first: readonly Uint8Array[], rest: AsyncIterable<Uint8Array>): Promise<number> {
-  const upload = await again(() => client.getMultipartUploadId(key))
-  const done: UploadPart[] = []
-  let sizeBytes = 0
-  const put = async (part: Uint8Array): Promise<void> => {
-    if (done.length === partsMost) throw new TypeError(`a bucket takes no file that is longer than ${partsMost * partBytes / 2 ** 30} GiB`)
-    done.push(await again(() => client.uploadPart(key, upload, part, done.length + 1)))
-    sizeBytes += part.length
-  }
-  try {
-    for (const part of first) await put(part)
-    for await (const part of rest) await put(part)
-    await again(() => client.completeMultipartUpload(key, upload, done))
-    return sizeBytes
-  } catch (error) {
-    // What cannot be taken back now shows nowhere, and buckets are set up to forget it.
-    await client.abortMultipartUpload(key, upload).catch(() => undefined)
-    throw error
-  }
+/** A clock that is far off fails before any request: at the server's certificate. */
+function reasonOf(error: unknown): string {
+  const first: unknown = error instanceof AggregateError ? error.errors[0] : error
+  const isOfTime = ['CERT_NOT_YET_VALID', 'CERT_HAS_EXPIRED'].includes(failureCode(first) ?? '')
+  return isOfTime ? `${messageOf(first)} by this machine's clock, which says ${new Date().toISOString()}` : messageOf(first)
 }
 
 /** The same bytes in parts of equal size; the last one may be shorter. */
@@ -111,34 +106,4 @@ export async function* inParts(content: AsyncIterable<Uint8Array>, sizeBytes: nu
   }
   if (waitingBytes > 0) yield Buffer.concat(waiting)
   return undefined
-}
-
-/** Tries again what may only have failed for a moment: no answer, or the server's own trouble. */
-async function again<T>(request: () => Promise<T>): Promise<T> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await request()
-    } catch (error) {
-      const status = statusOf(error)
-      if (attempt === bucketAttempts || (status !== undefined && status < 500 && status !== 429)) throw error
-      await sleep(bucketPauseMs * 2 ** attempt)
-    }
-  }
-}
-
-const fieldIn = (error: unknown, name: string): unknown => (error instanceof Error ? Reflect.get(error, name) : undefined)
-
-function statusOf(error: unknown): number | undefined {
-  const status = fieldIn(error, 'status')
-  return typeof status === 'number' ? status : undefined
-}
-
-const causes: { readonly [status: number]: string } = { 403: 'the keys do not open it (403)', 404: 'there is no such bucket or file (404)' }
-
-/** What the server said, or why it was not reached. */
-function explained(error: unknown): string {
-  const status = statusOf(error)
-  if (status !== undefined && causes[status] !== undefined) return causes[status]
-  const cause = fieldIn(error, 'cause')
-  return cause === undefined ? messageOf(error) : `${messageOf(error)} (${messageOf(cause)})`
 }

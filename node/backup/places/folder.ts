@@ -1,18 +1,22 @@
-// A folder as a place for backups. A file is written beside its place, synced, and then moved there, so that a full disk or a crash
-// leaves the file that was there. The folder itself is never made: where a share is not mounted, its files would fill the disk below.
+// A folder as a place for backups. A file is written beside its place, synced, read back, and then moved there, so that a full disk or a
+// crash leaves the file that was there. The folder itself is never made: where a share is not mounted, its files would fill the disk below.
+import { randomInt } from 'node:crypto'
 import { createReadStream } from 'node:fs'
-import { open, readdir, rename, rm, stat } from 'node:fs/promises'
-import { join } from 'node:path'
+import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { messageOf, ShoalError } from '../../base/errors.ts'
-import { failureCode, ifMissing } from '../../platform/failures.ts'
-import { placeFailed } from '../errors.ts'
+import { expecting, failureCode, ifMissing } from '../../platform/failures.ts'
+import { runCommand } from '../../platform/processes.ts'
+import { placeFailed, placeRefused } from '../errors.ts'
 import { unfinishedMs } from '../limits.ts'
-import type { Kept, Place } from './types.ts'
+import { Written } from './read-back.ts'
+import { type ByteRange, byName, type Kept, type Place } from './types.ts'
 
 /** Of files that are being written. */
 const unfinished = '.unfinished'
-const unfinishedName = /\.backup\.\d+\.unfinished$/
+/** Of those that Shoal has named: backups, archives, and the files of restic. */
+const unfinishedName = /(\.backup|\.tar\.gz|^[\da-f]{64})\.\d+\.unfinished$/
 
 export class FolderPlace implements Place {
   readonly address: string
@@ -23,73 +27,125 @@ export class FolderPlace implements Place {
 
   save(name: string, content: AsyncIterable<Uint8Array>): Promise<number> {
     return this.#doing(`save ${name}`, async () => {
-      await this.#tidy()
-      return saveFile(join(this.address, name), content)
+      const path = join(this.address, name)
+      await this.#makeFolders(name)
+      await tidy(dirname(path))
+      return saveFile(path, content)
     })
   }
 
-  /** Deletes what processes were writing when they were killed. */
-  async #tidy(): Promise<void> {
-    for (const name of await readdir(this.address)) {
-      if (!unfinishedName.test(name)) continue
-      const file = await stat(join(this.address, name)).catch(ifMissing(undefined))
-      if (file !== undefined && Date.now() - file.mtimeMs > unfinishedMs) await rm(join(this.address, name), { force: true })
+  /** One after the other, so that the first fails if the place itself is missing. */
+  async #makeFolders(name: string): Promise<void> {
+    let folder = this.address
+    for (const part of name.split('/').slice(0, -1)) {
+      folder = join(folder, part)
+      await mkdir(folder, { mode: 0o700 }).then(() => syncFolder(dirname(folder)), expecting(['EEXIST'], undefined))
     }
   }
 
-  open(name: string): Promise<Readable> {
+  open(name: string, range?: ByteRange): Promise<Readable> {
     return this.#doing(`read ${name}`, async () => {
       const handle = await open(join(this.address, name))
-      return createReadStream('', { fd: handle })
+      return createReadStream('', { fd: handle, ...range })
     })
   }
 
   list(prefix: string): Promise<readonly Kept[]> {
+    const folder = prefix.slice(0, prefix.lastIndexOf('/') + 1)
+    return this.#doing('list files', async () => this.#described((await this.#namesIn(folder, false)).filter((name) => name.startsWith(prefix))))
+  }
+
+  listBelow(folder: string): Promise<readonly Kept[]> {
+    return this.#doing('list files', async () => this.#described(await this.#namesIn(`${folder}/`, true)))
+  }
+
+  folders(folder: string): Promise<readonly string[]> {
     return this.#doing('list files', async () => {
-      const names = (await readdir(this.address)).filter((name) => name.startsWith(prefix) && !name.endsWith(unfinished)).sort()
-      const found: Kept[] = []
-      for (const name of names) {
-        const file = await stat(join(this.address, name)).catch(ifMissing(undefined))
-        if (file?.isFile() === true) found.push({ name, sizeBytes: file.size, savedMs: file.mtimeMs })
-      }
-      return found
+      await stat(this.address)
+      const found = await readdir(join(this.address, folder), { withFileTypes: true }).catch(ifMissing([]))
+      return found.filter((one) => one.isDirectory()).map(({ name }) => name).sort()
     })
+  }
+
+  /** A folder below may be missing, the place itself may not. */
+  async #namesIn(folder: string, recursive: boolean): Promise<readonly string[]> {
+    await stat(this.address)
+    const names = await readdir(join(this.address, folder), { recursive }).catch(ifMissing([]))
+    return names.filter((name) => !name.endsWith(unfinished)).map((name) => folder + name)
+  }
+
+  async #described(names: readonly string[]): Promise<readonly Kept[]> {
+    const found: Kept[] = []
+    for (const name of names) {
+      const file = await stat(join(this.address, name)).catch(ifMissing(undefined))
+      if (file?.isFile() === true) found.push({ name, sizeBytes: file.size, savedMs: file.mtimeMs })
+    }
+    return found.sort(byName)
   }
 
   remove(name: string): Promise<void> {
     return this.#doing(`remove ${name}`, () => rm(join(this.address, name), { force: true }))
   }
 
+  removeBelow(folder: string): Promise<void> {
+    return this.#doing(`remove ${folder}`, () => rm(join(this.address, folder), { recursive: true, force: true }))
+  }
+
   async #doing<T>(doing: string, act: () => Promise<T>): Promise<T> {
     try {
       return await act()
     } catch (error) {
-      if (error instanceof ShoalError) throw error
+      if (error instanceof ShoalError && !placeRefused.is(error)) throw error
       throw placeFailed.make({ address: this.address, doing, reason: reasonOf(error) }, error)
     }
   }
 }
 
+/** Deletes what processes were writing when they were killed. */
+async function tidy(folder: string): Promise<void> {
+  for (const name of await readdir(folder)) {
+    if (!unfinishedName.test(name)) continue
+    const file = await stat(join(folder, name)).catch(ifMissing(undefined))
+    if (file !== undefined && Date.now() - file.mtimeMs > unfinishedMs) await rm(join(folder, name), { force: true })
+  }
+}
+
 /** Writes a file that only its owner reads, whole or not at all; answers its size. */
 async function saveFile(path: string, content: AsyncIterable<Uint8Array>): Promise<number> {
-  const beside = `${path}.${process.pid}${unfinished}`
-  let sizeBytes = 0
+  const beside = `${path}.${randomInt(2 ** 32)}${unfinished}`
+  const written = new Written()
   try {
-    const handle = await open(beside, 'w', 0o600)
+    const handle = await open(beside, 'wx', 0o600)
     try {
-      for await (const chunk of content) {
-        await handle.writeFile(chunk)
-        sizeBytes += chunk.length
-      }
+      for await (const chunk of written.passing(content)) await handle.writeFile(chunk)
       await handle.sync()
     } finally {
       await handle.close()
     }
+    await forgetCached(beside)
+    const reason = await written.differenceTo(createReadStream(beside))
+    if (reason !== undefined) throw placeRefused.make({ reason, code: '', isPassing: false })
     await rename(beside, path)
-    return sizeBytes
+    await syncFolder(dirname(path))
+    return written.sizeBytes
   } catch (error) {
     await rm(beside, { force: true })
     throw error
+  }
+}
+
+/** So that the disk is read and not the kernel's memory. Node has no posix_fadvise; where `dd` lacks it too, the cache is what can be read. */
+async function forgetCached(path: string): Promise<void> {
+  await runCommand('dd', [`if=${path}`, 'iflag=nocache', 'count=0'])
+}
+
+/** A new name outlives a loss of power only after this. Some shares cannot do it, and a folder may be one that can only be written. */
+async function syncFolder(folder: string): Promise<void> {
+  const handle = await open(folder).catch(expecting(['EACCES'], undefined))
+  try {
+    await handle?.sync().catch(expecting(['EINVAL', 'ENOTSUP'], undefined))
+  } finally {
+    await handle?.close()
   }
 }
 

@@ -9,16 +9,31 @@ export interface Kept {
   readonly savedMs: number
 }
 
-/** A folder or a bucket. Its functions throw SHOAL_BACKUP_PLACE_FAILED. */
+/** Some bytes of a file, from the first to the last. */
+export interface ByteRange {
+  readonly start: number
+  readonly end: number
+}
+
+/** The order of listings. */
+export const byName = (a: Kept, b: Kept): number => (a.name < b.name ? -1 : 1)
+
+/** A folder or a bucket. A name with slashes is that of a file in a folder below. Its functions throw SHOAL_BACKUP_PLACE_FAILED. */
 export interface Place {
   /** As people name it. */
   readonly address: string
-  /** Saves a file whole or not at all; answers its size. What `content` throws is thrown again, and nothing was saved then. */
+  /** Saves a file whole or not at all, and reads it back; answers its size. What `content` throws is thrown again, and nothing was saved then. */
   save(name: string, content: AsyncIterable<Uint8Array>): Promise<number>
   /** The bytes of a file. */
-  open(name: string): Promise<Readable>
-  /** Files whose names begin so, by name. */
+  open(name: string, range?: ByteRange): Promise<Readable>
+  /** Files whose names begin so and have no further slash, by name. */
   list(prefix: string): Promise<readonly Kept[]>
+  /** All files in a folder below, however deep, by their whole names; none if there is no such folder. */
+  listBelow(folder: string): Promise<readonly Kept[]>
+  /** The names of the folders in a folder below. */
+  folders(folder: string): Promise<readonly string[]>
   /** Also when it is gone already. */
   remove(name: string): Promise<void>
+  /** Removes a folder below with all that is in it. */
+  removeBelow(folder: string): Promise<void>
 }

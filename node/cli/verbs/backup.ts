@@ -5,7 +5,7 @@ import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { readBackupHead } from '../../backup/file/reader.ts'
 import type { BackupHead } from '../../backup/file/types.ts'
-import { bucketAccess } from '../../backup/places/access.ts'
+import { bucketAccess, variablesOf } from '../../backup/places/access.ts'
 import { backupName } from '../../backup/places/names.ts'
 import { isBucket } from '../../backup/places/place.ts'
 import { everyIn, keepIn } from '../../backup/schedule.ts'
@@ -107,9 +107,7 @@ async function schedule(context: CliContext, flags: Flags, target: string, every
 
 /** What the peers need to open the bucket, found where this command finds it. */
 async function bucketFields(context: CliContext, to: string): Promise<{ readonly [name: string]: string }> {
-  if (!isBucket(to)) return {}
-  const { endpoint, region, accessKeyId, secretAccessKey } = await bucketAccess(to, context.environment)
-  return { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_REGION: region, AWS_ENDPOINT_URL: endpoint.slice(0, endpoint.lastIndexOf('/')) }
+  return isBucket(to) ? variablesOf(await bucketAccess(to, context.environment)) : {}
 }
 
 export const backupVerb: Verb = {

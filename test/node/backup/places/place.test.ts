@@ -125,7 +125,6 @@ describe('backup / places', () => {
     equal(await place.save('by-profile', chunks('x')), 1)
     await rejects(openPlace(address, { AWS_SHARED_CREDENTIALS_FILE: file }), (error) => noBucketAccess.is(error) && /no keys for the profile default/.test(error.message))
     await rejects(openPlace(address, { HOME: join(folder, 'nobody') }), noBucketAccess.is)
-    await rejects(openPlace(address, { ...server.environment, AWS_SESSION_TOKEN: 'x' }), noBucketAccess.is)
   })
 
   it('refuses what is no place', async () => {

@@ -1,0 +1,91 @@
+// The files of a bucket by their keys, in the requests of S3. Loaded with the first of them, as are the libraries that it needs.
+// Source: Amazon S3 API reference; "Uploading and copying objects using multipart upload".
+import type { Readable } from 'node:stream'
+import { placeRefused } from '../../errors.ts'
+import { partBytes, partsMost } from '../../limits.ts'
+import type { BucketAccess } from '../access.ts'
+import type { ByteRange } from '../types.ts'
+import { completion, type Listing, type Page, pageIn, textIn } from './answers.ts'
+import { BucketClient, type Patience } from './client.ts'
+
+const partialContent = 206
+const refused = (reason: string): Error => placeRefused.make({ reason, code: '', isPassing: false })
+
+/** Its functions throw as those of `BucketClient`. */
+export class BucketFiles {
+  readonly #client: BucketClient
+
+  constructor(access: BucketAccess, patience?: Patience) {
+    this.#client = new BucketClient(access, patience)
+  }
+
+  /** Sends a file, in one request if it has one part. Only reading it tells that it is there. */
+  async put(key: string, parts: AsyncGenerator<Uint8Array, undefined>): Promise<void> {
+    const first = (await parts.next()).value ?? new Uint8Array()
+    const second = (await parts.next()).value
+    if (second === undefined) await this.#client.send({ method: 'PUT', key, body: first })
+    else await this.#putParts(key, [first, second], parts)
+  }
+
+  /** The bucket shows nothing of the parts before the end. */
+  async #putParts(key: string, first: readonly Uint8Array[], rest: AsyncIterable<Uint8Array>): Promise<void> {
+    const begun = await this.#client.ask({ method: 'POST', key, query: { uploads: '' } }, 'InitiateMultipartUploadResult')
+    const uploadId = textIn(begun, 'UploadId')
+    const tags: string[] = []
+    const putPart = async (body: Uint8Array): Promise<void> => {
+      if (tags.length === partsMost) throw refused(`a bucket takes no file that is longer than ${partsMost * partBytes / 2 ** 30} GiB`)
+      tags.push(await this.#client.send({ method: 'PUT', key, query: { partNumber: String(tags.length + 1), uploadId }, body }))
+    }
+    try {
+      for (const part of first) await putPart(part)
+      for await (const part of rest) await putPart(part)
+      await this.#complete(key, uploadId, tags)
+    } catch (error) {
+      // What cannot be taken back now shows nowhere, and buckets are set up to forget it.
+      await this.#client.send({ method: 'DELETE', key, query: { uploadId } }).catch(() => undefined)
+      throw error
+    }
+  }
+
+  async #complete(key: string, uploadId: string, tags: readonly string[]): Promise<void> {
+    try {
+      await this.#client.ask({ method: 'POST', key, query: { uploadId }, body: Buffer.from(completion(tags)) }, 'CompleteMultipartUploadResult')
+    } catch (error) {
+      // So says the second attempt if the first one went well and its answer was lost.
+      if (!placeRefused.is(error) || error.details.code !== 'NoSuchUpload') throw error
+    }
+  }
+
+  /** The bytes of a file, or some of them. */
+  async get(key: string, range?: ByteRange): Promise<Readable> {
+    const headers = range === undefined ? {} : { range: `bytes=${range.start}-${range.end}` }
+    const answer = await this.#client.open({ method: 'GET', key, headers })
+    if (range === undefined || answer.statusCode === partialContent) return answer
+    answer.destroy()
+    throw refused('the server gives no parts of files')
+  }
+
+  /** What begins so; `isDeep`: the files in folders instead of the folders. */
+  async list(prefix: string, isDeep: boolean): Promise<Listing> {
+    const pages: Page[] = []
+    const query = { 'list-type': '2', prefix, ...(isDeep ? {} : { delimiter: '/' }) }
+    let token: string | undefined
+    do {
+      const more = token === undefined ? {} : { 'continuation-token': token }
+      const page = pageIn(await this.#client.ask({ method: 'GET', key: '', query: { ...query, ...more } }, 'ListBucketResult'))
+      if (pages.some(({ next }) => next === page.next)) throw refused('the server lists the same files again and again')
+      pages.push(page)
+      token = page.next
+    } while (token !== undefined)
+    return { files: pages.flatMap(({ files }) => files), folders: pages.flatMap(({ folders }) => folders) }
+  }
+
+  /** Also when it is gone already. */
+  async delete(key: string): Promise<void> {
+    try {
+      await this.#client.send({ method: 'DELETE', key })
+    } catch (error) {
+      if (!placeRefused.is(error) || error.details.code !== 'NoSuchKey') throw error
+    }
+  }
+}
