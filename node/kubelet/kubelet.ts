@@ -65,6 +65,7 @@ import { UniqueGuard } from './unique/guard.ts'
 import { WardenFiles } from './unique/warden-files.ts'
 import { UserRanges } from './user-ranges.ts'
 import { CsiStorage } from './volumes/csi/storage.ts'
+import { Instants } from './volumes/instant/instants.ts'
 import { TokenKeeper } from './volumes/tokens.ts'
 import { Reclaimer } from './volumes/reclaimer.ts'
 import { VolumeRooms } from './volumes/volume-rooms.ts'
@@ -91,6 +92,7 @@ class NodeKubelet implements Kubelet {
   readonly #evictor: Evictor
   readonly #tokens: TokenKeeper
   readonly #volumes: Volumes
+  readonly #instants: Instants
   readonly #csi: CsiStorage
   readonly #rooms: VolumeRooms
   readonly #reclaimer: Reclaimer
@@ -156,7 +158,11 @@ class NodeKubelet implements Kubelet {
       onChange: (uid) => this.#allocationChanged(uid),
     }, podsDirectory)
     const allocatedPod = (pod: Pod): Pod => this.#allocations.allocatedPod(pod)
-    this.#volumes = new Volumes({ ...deps, tokens: this.#tokens, csi: this.#csi, node }, {
+    this.#instants = new Instants({
+      ...deps, client: this.#client, recorder: this.#recorder, ready: () => this.#volumes.ready(), groupOf: (pod) => this.#cgroups.groupOf(pod),
+      pods: () => this.#pods.whenSynced().then(() => [...this.#workers.values()].map(({ pod }) => pod)),
+    }, options)
+    this.#volumes = new Volumes({ ...deps, instants: this.#instants, tokens: this.#tokens, csi: this.#csi, node }, {
       ...options, podsDirectory,
       peerData: options.peerData === undefined ? undefined : { ...options.peerData, coverDirectory: join(options.dataDirectory, 'empty') },
     })
@@ -183,7 +189,7 @@ class NodeKubelet implements Kubelet {
     this.#node = new Informer({ ...deps, client: this.#client }, nodes, { narrow: { fieldSelector: `metadata.name=${options.nodeName}` }, fromLocalCopy: true })
     this.#relist = new Relist({ ...deps, isBusy: () => this.#isBusy(), hasPods: () => this.#workers.size > 0 || this.#isFenced(), onChange: (changed, all) => this.#runtimeChanged(changed, all) })
     this.#guard = new UniqueGuard({
-      ...deps, client: this.#client, warden: new WardenFiles(options.wardenDirectory),
+      ...deps, client: this.#client, warden: new WardenFiles(options.wardenDirectory), freezer: this.#instants.freezer,
       bootId: () => this.#machine?.bootId ?? '', wake: (uid) => this.#workers.get(uid)?.wake(),
     })
     this.#admitter = new Admitter({
@@ -215,6 +221,7 @@ class NodeKubelet implements Kubelet {
   async start(): Promise<void> {
     if (!this.#stopped) return
     this.#stopped = false
+    await this.#tidy('Pods that were left frozen', () => this.#instants.freezer.thawLeftovers())
     // Containers reach their volumes by mounts, never by these paths: nobody else needs to get in.
     await mkdir(join(this.#options.dataDirectory, 'pods'), { recursive: true, mode: 0o700 })
     await mkdir(this.#options.volumesDirectory, { recursive: true, mode: 0o700 })
@@ -250,6 +257,7 @@ class NodeKubelet implements Kubelet {
   async stop(): Promise<void> {
     this.#stopped = true
     this.#timer?.cancel()
+    await this.#tidy('frozen Pods', () => this.#instants.stop())
     await Promise.all([this.#plugins?.stop(), this.#csi.stop(), this.#deviceRegistration.stop(), this.#podResources.stop(), this.#server.stop(), this.#agent.stop(), this.#stats.stop(), this.#node.stop(), this.#pods.stop(), this.#relist.stop(), this.#reclaimer.stop(), this.#weights.stop(), this.#logLinks.stop()])
     await Promise.all([this.#guard.stop(), ...[...this.#workers.values()].map((worker) => worker.stop())])
     this.#devices.stop()
@@ -303,7 +311,7 @@ class NodeKubelet implements Kubelet {
       devices: this.#devices,
       recorder: this.#recorder,
       heldNow: (uid) => this.#guard.heldNow(uid),
-      startSlot: (run) => this.#starts.container(run),
+      startSlot: (run) => this.#starts.container(() => this.#instants.freezer.starting(run)),
       nodeCredentials: () => readNodeCredentials(credentialFiles(options.knownDirectory)),
       machine: () => ({
         hostAddresses: options.addresses,
@@ -461,6 +469,7 @@ class NodeKubelet implements Kubelet {
 
   /** What makes room comes first: on a full disk that which writes must fail. */
   async #housekeep(): Promise<void> {
+    this.#instants.sweep()
     await this.#tidy('unused images', () => this.#imageRemoval.look())
     await this.#tidy('what Pods write', () => this.#evictor.look())
     await this.#tidy('folders of Pods that are gone', () => this.#leftovers.removeFolders())

@@ -12,6 +12,8 @@ import type { AttemptResult } from './attempts.ts'
 export interface HandlerDeps {
   readonly runtime: Runtime
   readonly clock: Clock
+  /** Keeps a container that is frozen for a copy of its volume from failing for that. */
+  readonly freezer?: { undisturbed(containerId: string, attempt: () => Promise<AttemptResult>): Promise<AttemptResult> }
 }
 
 const decoder = new TextDecoder()
@@ -37,8 +39,14 @@ const answers = (runtime: Runtime): Promise<boolean> => runtime.version().then((
   return false
 })
 
+const undisturbed = ({ freezer }: HandlerDeps, id: string, attempt: () => Promise<AttemptResult>): Promise<AttemptResult> =>
+  freezer?.undisturbed(id, attempt) ?? attempt()
+
 /** One attempt of a probe. */
-export async function probeAttempt(deps: HandlerDeps, probe: Probe, container: Container, id: string, address: string): Promise<AttemptResult> {
+export const probeAttempt = (deps: HandlerDeps, probe: Probe, container: Container, id: string, address: string): Promise<AttemptResult> =>
+  undisturbed(deps, id, () => probeOnce(deps, probe, container, id, address))
+
+async function probeOnce(deps: HandlerDeps, probe: Probe, container: Container, id: string, address: string): Promise<AttemptResult> {
   const timeoutMs = (probe.timeoutSeconds ?? 1) * 1000
   if (probe.exec !== undefined) return execAttempt(deps.runtime, id, probe.exec.command ?? [], timeoutMs)
   if (probe.httpGet !== undefined) {
@@ -60,11 +68,15 @@ export async function probeAttempt(deps: HandlerDeps, probe: Probe, container: C
  * but for a command: that ends with its container, or with the connection to the runtime.
  */
 export async function runHook(deps: HandlerDeps, hook: LifecycleHandler, container: Container, id: string, address: string, timeoutMs: number, unwanted = new AbortController().signal): Promise<AttemptResult> {
-  if (hook.exec !== undefined) return execAttempt(deps.runtime, id, hook.exec.command ?? [], timeoutMs)
-  if (hook.httpGet !== undefined) {
-    const port = portNumber(container, hook.httpGet.port)
-    if (port === undefined) return { ok: false, message: `couldn't find port: ${hook.httpGet.port}` }
-    return httpAttempt(hook.httpGet, port, address, timeoutMs, unwanted)
+  const { exec, httpGet } = hook
+  const untilMs = deps.clock.bootMs() + timeoutMs
+  // A freeze does not make a Pod's grace longer.
+  const leftMs = (): number => Math.max(1, Math.min(timeoutMs, Math.ceil(untilMs - deps.clock.bootMs())))
+  if (exec !== undefined) return undisturbed(deps, id, () => execAttempt(deps.runtime, id, exec.command ?? [], leftMs()))
+  if (httpGet !== undefined) {
+    const port = portNumber(container, httpGet.port)
+    if (port === undefined) return { ok: false, message: `couldn't find port: ${httpGet.port}` }
+    return undisturbed(deps, id, () => httpAttempt(httpGet, port, address, leftMs(), unwanted))
   }
   if (hook.sleep !== undefined) {
     const durationMs = Math.min(timeoutMs, hook.sleep.seconds * 1000)

@@ -32,6 +32,8 @@ export interface GuardDeps {
   readonly lease: LeaseView
   readonly takeover: TakeoverView
   readonly warden: WardenFiles
+  /** Thaws a Pod that is frozen for a copy of its volume, so that it can be stopped. */
+  readonly freezer?: { release(podUid: string): void }
   /** Identity of this boot of the machine: a lease counts by the clock of one. */
   readonly bootId: () => string
   /** Looks at a Pod again. */
@@ -230,7 +232,8 @@ export class UniqueGuard {
   }
 
   async #stop(uid: string): Promise<boolean> {
-    const { runtime, logger, metrics, wake } = this.#deps
+    const { runtime, logger, metrics, wake, freezer } = this.#deps
+    freezer?.release(uid)
     const running = (await runtime.listContainers(uid)).filter(({ state }) => state === 'running')
     if (running.length === 0) {
       // Nothing is left for the warden; what starts under the next lease is noted before.

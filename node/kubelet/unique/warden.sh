@@ -5,6 +5,7 @@
 # the boot-time clock, and a file for each Pod, named by its uid, with its sandboxes. It starts nothing and never asks anybody.
 set -u
 folder=${1:-/run/shoal/warden}
+thaw=$(dirname "$0")/../volumes/instant/freezing/thaw.sh
 # The daemon gives containers a second to end by themselves; after this long nothing may run.
 grace_ms=1250
 period=0.5
@@ -79,6 +80,8 @@ while :; do
   # While nothing is found there is no need to look at every process twice a second.
   [ "$resting" -gt 0 ] && { resting=$((resting - 1)); continue; }
   if end_pods; then
+    # Under cgroup v1 what is frozen for a copy of its volume dies only when it is thawed.
+    bash "$thaw" "$folder/frozen" > /dev/null
     echo "the lease was over for $((now - end)) ms and Pods that must be unique still ran: they were ended"
   else
     resting=$rest_rounds

@@ -1,15 +1,16 @@
-// What is in the folders of volumes that Shoal made, as archives: all of it out of one, and all of it into one that nobody uses. Where the disk
-// can share blocks between files (btrfs, XFS), an archive is made of a copy that takes a moment, and otherwise of the files themselves,
-// one after the other, while Pods write.
-import { randomUUID } from 'node:crypto'
-import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises'
+// What is in the folders of volumes that Shoal made, as archives: all of it out of one, and all of it into one that nobody uses. An archive
+// is of one instant wherever that can be had (instant/instants.ts).
+import { readdir, rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Readable } from 'node:stream'
+import { PassThrough, type Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import { required } from '../../../protocol/base/assert.ts'
 import { messageOf } from '../../base/errors.ts'
-import { expecting, ifMissing } from '../../platform/failures.ts'
+import { ifMissing } from '../../platform/failures.ts'
 import { feed, mustSucceed, outputOf } from '../../platform/piped-programs.ts'
-import { runCommand } from '../../platform/processes.ts'
-import { kubeletRefused, pathFailed } from '../errors.ts'
+import { kubeletRefused } from '../errors.ts'
+import { makeVolumeFolder } from './instant/subvolumes.ts'
+import type { VolumeInstants } from './instant/types.ts'
 
 /** No volume has a name that begins so. */
 export const newPrefix = '.new-'
@@ -19,19 +20,15 @@ const attributes = ['--numeric-owner', '--xattrs', '--xattrs-include=*', '--acls
 /** Some files changed, or went, while they were read. */
 const changed = 1
 
-/** Copies a folder with owners, times and all attributes. With `mustShare` only if the disk shares the blocks; answers whether it did. Throws pathFailed. */
-export async function copyFolder(from: string, to: string, mustShare: boolean): Promise<boolean> {
-  await mkdir(to, { recursive: true, mode: 0o700 })
-  const { status, stderr } = await runCommand('cp', ['-a', `--reflink=${mustShare ? 'always' : 'auto'}`, '-T', '--', from, to])
-  if (status === 0) return true
-  if (!mustShare) throw pathFailed.make({ path: from, reason: `it cannot be copied: ${stderr.trim().slice(-500)}` })
-  return false
-}
+const packed = (folder: string): Readable =>
+  outputOf('tar', ['-C', folder, '-I', 'gzip -1', '-c', ...attributes, '--sparse', '.'], (status, said) => (status === changed ? undefined : mustSucceed(status, said)))
 
 export interface ContentsDeps {
   /** Whether a Pod has this folder now. */
   readonly isUsed: (folder: string) => boolean
   readonly volumesDirectory: string
+  /** Without it there are no archives. */
+  readonly instants?: Pick<VolumeInstants, 'use'> | undefined
 }
 
 export class VolumeContents {
@@ -59,13 +56,14 @@ export class VolumeContents {
 
   /** A compressed archive (tar) of the volume. Rejects with kubeletRefused. */
   async archive(name: string): Promise<Readable> {
-    const folder = await this.#find(name)
-    if (folder === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: `there is no volume ${name} on this machine: no Pod has used it yet` })
-    const copy = join(this.#deps.volumesDirectory, `${copyPrefix}${name}-${randomUUID()}`)
-    const isCopied = await copyFolder(folder, copy, true)
-    if (!isCopied) await rm(copy, { recursive: true, force: true })
-    const content = outputOf('tar', ['-C', isCopied ? copy : folder, '-I', 'gzip -1', '-c', ...attributes, '--sparse', '.'], (status, said) => (status === changed ? undefined : mustSucceed(status, said)))
-    content.once('close', () => void rm(copy, { recursive: true, force: true }))
+    if (await this.#find(name) === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: `there is no volume ${name} on this machine: no Pod has used it yet` })
+    const content = new PassThrough()
+    const unwanted = new AbortController()
+    content.once('close', () => unwanted.abort())
+    // Who asked is answered at once: the instant of a large volume takes a while.
+    required(this.#deps.instants, 'what takes instants')
+      .use(name, { acceptsLive: true, signal: unwanted.signal }, (instant) => pipeline(packed(instant.folder), content, { end: false, signal: unwanted.signal }))
+      .then(() => content.end(), (error: unknown) => content.destroy(kubeletRefused.make({ httpStatus: 500, reason: messageOf(error) }, error)))
     return content
   }
 
@@ -81,7 +79,7 @@ export class VolumeContents {
     this.#replacing.add(name)
     const [next, old] = [join(this.#deps.volumesDirectory, newPrefix + name), join(this.#deps.volumesDirectory, oldPrefix + name)]
     try {
-      await mkdir(next, { mode: 0o700 }).catch(expecting(['EEXIST'], undefined))
+      await makeVolumeFolder(next)
       await feed('tar', ['-C', next, '-I', 'gzip', '-x', '-p', ...attributes], archive).catch((error: unknown) => {
         throw refuse(`the archive cannot be unpacked, and the volume is as it was: ${messageOf(error)}`, 400)
       })

@@ -1,6 +1,5 @@
 // Fills new volumes of this peer that begin as copies of others: snapshots, and what is restored from them. The copy gets its place as a whole,
 // and then the volume says that it is complete; so a daemon that is killed at any step is followed by one that begins again or goes on.
-// Each file is copied as it is at one moment where the disk can share blocks, and otherwise as it is read, one after the other.
 import { rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Clock, timestamp } from '../../base/clock.ts'
@@ -12,15 +11,23 @@ import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { copiedAt, copyOf, isToBeCopied } from '../../objects/volumes/snapshots.ts'
 import { ifMissing } from '../../platform/failures.ts'
-import { copyFolder, newPrefix } from './contents.ts'
+import { newPrefix } from './contents.ts'
+import { copyAsItIs } from './instant/instants.ts'
+import type { VolumeInstants } from './instant/types.ts'
 import { makeFolder, ownFolder } from './local-path.ts'
 
 /** Whether this peer has to fill the volume now. */
 export const isToFill = (volume: PersistentVolume, nodeName: string): boolean =>
   volume.metadata.deletionTimestamp === undefined && isOwnVolume(volume) && isToBeCopied(volume) && homeOf(volume) === nodeName
 
-/** Fills the volume and says so in it. */
-export async function fillVolume({ client, clock }: { readonly client: Client; readonly clock: Pick<Clock, 'wallMs'> }, volume: PersistentVolume, volumesDirectory: string): Promise<void> {
+export interface CopierDeps {
+  readonly client: Client
+  readonly clock: Pick<Clock, 'wallMs'>
+  readonly instants?: Pick<VolumeInstants, 'copyTo'> | undefined
+}
+
+/** Fills the volume with its source as of one instant, and says so in it. */
+export async function fillVolume({ client, clock, instants }: CopierDeps, volume: PersistentVolume, volumesDirectory: string): Promise<void> {
   const { name = '', uid, annotations } = volume.metadata
   const folder = ownFolder(volumesDirectory, volume)
   const isThere = (path: string): Promise<boolean> => stat(path).then(() => true, ifMissing(false))
@@ -30,7 +37,8 @@ export async function fillVolume({ client, clock }: { readonly client: Client; r
     const next = join(volumesDirectory, newPrefix + name)
     await rm(next, { recursive: true, force: true })
     // One that no Pod has used yet is empty.
-    if (await isThere(source)) await copyFolder(source, next, false)
+    if (instants !== undefined) await instants.copyTo(annotations?.[copyOf] ?? '', next)
+    else if (await isThere(source)) await copyAsItIs(source, next)
     else await makeFolder(next)
     await rename(next, folder)
   }

@@ -26,7 +26,7 @@ export async function isMountPoint(path: string): Promise<boolean> {
 }
 
 /** What is mounted at the folder and below, innermost first. The kernel names mounts by their real paths. */
-async function mountsIn(folder: string): Promise<readonly string[]> {
+export async function mountsIn(folder: string): Promise<readonly string[]> {
   const real = await placeOf(folder)
   if (real === undefined) return []
   // A mount whose place was removed in another mount namespace has no path any more, and so nothing is behind one.

@@ -19,6 +19,7 @@ import { identityOf, specOf } from '../view.ts'
 import { claimedVolume } from './claimed.ts'
 import type { CsiStorage } from './csi/storage.ts'
 import { VolumeContents } from './contents.ts'
+import type { VolumeInstants } from './instant/types.ts'
 import { removeFolder } from './mount-table.ts'
 import { withoutPeerData } from './peer-data.ts'
 import { pluginOf, ReadyVolumes } from './ready-volumes.ts'
@@ -35,6 +36,8 @@ export interface VolumeDeps {
   readonly metrics: Metrics
   /** This peer's Node, as far as it is known. */
   readonly node: () => Node | undefined
+  /** Without it there are no archives of volumes. */
+  readonly instants?: VolumeInstants | undefined
   /** Without it volumes of storage drivers are not served. */
   readonly csi?: CsiStorage | undefined
 }
@@ -56,7 +59,8 @@ export class Volumes {
   constructor(deps: VolumeDeps, folders: VolumeFolders) {
     this.#deps = deps
     this.#folders = folders
-    this.contents = new VolumeContents({ isUsed: (folder) => this.#ready.list().some(({ path }) => path === folder), volumesDirectory: folders.volumesDirectory })
+    const isUsed = (folder: string): boolean => this.#ready.list().some(({ path }) => path === folder)
+    this.contents = new VolumeContents({ isUsed, instants: deps.instants, volumesDirectory: folders.volumesDirectory })
     this.#kinds = makeVolumeKinds({ ...deps, contents: this.contents, folders, podDirectory: (podUid) => this.podDirectory(podUid) })
   }
 

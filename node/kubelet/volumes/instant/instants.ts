@@ -1,41 +1,205 @@
-// Gives out volumes in a staging folder that rsync keeps. Their Pods are not frozen yet.
-import { mkdir, rm, stat } from 'node:fs/promises'
+// Takes volumes as of one instant. After the hook, the volume's Pods are frozen for a snapshot if it is a subvolume of btrfs, and otherwise
+// for the last pass over a staging folder. Also a snapshot needs the freeze: btrfs writes dirty pages out file by file before it, and
+// leaves out what is written to a file after its turn. It moves nothing off the machine.
+import { chmod, lstat, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Clock } from '../../../base/clock.ts'
+import { messageOf } from '../../../base/errors.ts'
+import type { Logger } from '../../../base/logger.ts'
+import { unlessAborted } from '../../../base/unless-aborted.ts'
+import { type EventRecorder, referenceTo } from '../../../client/event-recorder.ts'
+import { persistentVolumes } from '../../../client/resource-types.ts'
 import { ifMissing } from '../../../platform/failures.ts'
 import { runCommand } from '../../../platform/processes.ts'
+import { pathFailed } from '../../errors.ts'
 import { InOrder } from '../../in-order.ts'
 import { noInstant } from './errors.ts'
+import { Freezer, type FrozenWork, type Standstill } from './freezing/freezer.ts'
+import { saidMostChars } from './limits.ts'
+import { instantFolders, instantNotes, instantStamps } from './staging/places.ts'
+import { checkRsync, Staging } from './staging/staging.ts'
+import { canSnapshot, lacksSubvolume, makeSnapshot, makeVolumeFolder, removeVolumeFolder } from './subvolumes.ts'
 import type { Instant, InstantWish, VolumeInstants } from './types.ts'
+import { type OwnVolume, podsToFreeze, runVolumeHook, type UsersDeps } from './volume-users.ts'
+
+export interface InstantsDeps extends UsersDeps {
+  readonly clock: Pick<Clock, 'wallMs' | 'bootMs'>
+  readonly logger: Logger
+  readonly recorder: EventRecorder
+}
+
+export interface InstantsOptions {
+  readonly volumesDirectory: string
+  readonly wardenDirectory: string
+}
+
+/** A volume, with the places of its instant. */
+interface Places extends OwnVolume {
+  readonly instant: string
+  /** It is there as long as the staging folder is to be kept. */
+  readonly notes: string
+  readonly stamp: string
+}
+
+const isThere = (path: string): Promise<boolean> => lstat(path).then(() => true, ifMissing(false))
+
+/** Copies file by file, with owners, times and all attributes. Rejects with pathFailed. */
+export async function copyAsItIs(folder: string, target: string): Promise<void> {
+  await makeVolumeFolder(target)
+  const { status, stderr } = await runCommand('cp', ['-a', '--reflink=auto', '-T', '--', `${folder}/`, target])
+  if (status !== 0) throw pathFailed.make({ path: folder, reason: `it cannot be copied: ${stderr.trim().slice(-saidMostChars)}` })
+}
 
 export class Instants implements VolumeInstants {
-  readonly #clock: Pick<Clock, 'wallMs'>
+  /** For the parts of the kubelet that have to mind frozen Pods. */
+  readonly freezer: Freezer
+  readonly #deps: InstantsDeps
   readonly #volumesDirectory: string
   readonly #turns = new InOrder()
+  readonly #stopping = new AbortController()
+  #mayHaveFolders = true
+  #sweeping: Promise<void> | undefined
 
-  constructor({ clock }: { readonly clock: Pick<Clock, 'wallMs'> }, { volumesDirectory }: { readonly volumesDirectory: string }) {
-    this.#clock = clock
+  constructor(deps: InstantsDeps, { volumesDirectory, wardenDirectory }: InstantsOptions) {
+    this.#deps = deps
     this.#volumesDirectory = volumesDirectory
+    this.freezer = new Freezer(deps.clock, wardenDirectory)
   }
 
-  use<T>(volume: string, _wish: InstantWish, read: (instant: Instant) => Promise<T>): Promise<T> {
+  async use<T>(volume: string, wish: InstantWish, read: (instant: Instant) => Promise<T>): Promise<T> {
+    const places = this.#places(volume)
     return this.#turns.run(volume, async () => {
-      const [source, folder] = [join(this.#volumesDirectory, volume), this.#folder(volume)]
-      const atMs = this.#clock.wallMs()
-      await mkdir(folder, { recursive: true })
-      if (await stat(source).catch(ifMissing(undefined)) !== undefined) {
-        const { status, stderr } = await runCommand('rsync', ['-aHAX', '--checksum', '--delete', '--', `${source}/`, folder])
-        if (status !== 0) throw noInstant.make({ volume, obstacle: 'other', reason: stderr.trim() })
+      try {
+        return await read(await this.#take(places, wish).catch((error: unknown) => this.#failed(places, wish, error)))
+      } finally {
+        if (!await isThere(places.notes)) await this.#remove(places)
       }
-      return read({ folder, atMs, frozenMs: 0 })
     })
   }
 
-  forget(volume: string): Promise<void> {
-    return this.#turns.run(volume, () => rm(this.#folder(volume), { recursive: true, force: true }))
+  async copyTo(volume: string, target: string): Promise<void> {
+    const places = this.#places(volume)
+    try {
+      await this.use(volume, {}, async ({ folder }) => {
+        await rename(folder, target)
+        await rm(places.notes, { force: true })
+      })
+    } catch (error) {
+      if (!noInstant.is(error) || error.details.obstacle === 'room' || this.#stopping.signal.aborted) throw error
+      this.#warnOfLive(error)
+      await copyAsItIs(places.folder, target)
+    }
   }
 
-  #folder(volume: string): string {
-    return join(this.#volumesDirectory, '.instants', 'folders', volume)
+  async forget(volume: string): Promise<void> {
+    return this.#turns.run(volume, () => this.#remove(this.#places(volume)))
+  }
+
+  /** Begins to remove what was kept for volumes that are gone, and what a daemon left that was killed. It costs nothing while nothing is kept. */
+  sweep(): void {
+    if (!this.#mayHaveFolders) return
+    this.#sweeping ??= this.#sweep()
+      .catch((error: unknown) => this.#deps.logger.warn('a staging folder that nobody needs could not be removed', { error }))
+      .finally(() => { this.#sweeping = undefined })
+  }
+
+  /** Gives up the instants that are being taken, and resolves when no Pod is frozen. */
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await this.freezer.thawLeftovers()
+  }
+
+  async #sweep(): Promise<void> {
+    this.#mayHaveFolders = false
+    const namesIn = (folder: string): Promise<string[]> => readdir(join(this.#volumesDirectory, folder)).catch(ifMissing([]))
+    for (const volume of new Set([...await namesIn(instantFolders), ...await namesIn(instantNotes)])) {
+      this.#mayHaveFolders = true
+      const places = this.#places(volume)
+      const isNeeded = async (): Promise<boolean> => await isThere(places.notes) && await isThere(places.folder)
+      if (await isNeeded()) continue
+      await this.#turns.run(volume, async () => {
+        if (!await isNeeded()) await this.#remove(places)
+      })
+    }
+  }
+
+  #places(name: string): Places {
+    // Annotations name volumes too.
+    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw noInstant.make({ volume: name, obstacle: 'other', reason: 'that is not the name of a volume' })
+    const within = (folder: string): string => join(this.#volumesDirectory, folder, name)
+    return { name, folder: within(''), instant: within(instantFolders), notes: within(instantNotes), stamp: within(instantStamps) }
+  }
+
+  async #remove({ instant, notes, stamp }: Places): Promise<void> {
+    await rm(notes, { force: true })
+    await removeVolumeFolder(instant)
+    await rm(stamp, { force: true })
+  }
+
+  async #take(places: Places, wish: InstantWish): Promise<Instant> {
+    const signal = AbortSignal.any([this.#stopping.signal, ...(wish.signal === undefined ? [] : [wish.signal])])
+    signal.throwIfAborted()
+    for (const folder of [instantFolders, instantNotes, instantStamps]) await mkdir(join(this.#volumesDirectory, folder), { recursive: true, mode: 0o700 })
+    const atMs = this.#deps.clock.wallMs()
+    const found = await lstat(places.folder).catch(ifMissing(undefined))
+    if (found === undefined) {
+      await this.#remove(places)
+      await makeVolumeFolder(places.instant)
+      await chmod(places.instant, 0o777)
+      return { folder: places.instant, atMs, frozenMs: 0 }
+    }
+    if (!found.isDirectory()) throw pathFailed.make({ path: places.folder, reason: 'it is no folder: mount a disk there in place of a link to it' })
+    if (wish.hook !== undefined) await unlessAborted(runVolumeHook(this.#deps, places, wish.hook), signal)
+    const standstill = await canSnapshot(places.folder) ? await this.#snapshot(places, signal) : await this.#stage(places, wish, signal)
+    return { folder: places.instant, ...standstill }
+  }
+
+  async #snapshot(places: Places, signal: AbortSignal): Promise<Standstill> {
+    await this.#remove(places)
+    // What is on the disk already need not be written while the Pods stand still; if this fails, so does the snapshot.
+    await runCommand('sync', ['--file-system', '--', places.folder], { signal })
+    const standstill = await this.#whileFrozen(places, (frozen) => makeSnapshot(places.folder, places.instant, frozen), signal)
+    if (await lacksSubvolume(places.instant)) throw pathFailed.make({ path: places.folder, reason: 'a subvolume was made in it meanwhile' })
+    return standstill
+  }
+
+  async #stage(places: Places, { isRepeated = false }: InstantWish, signal: AbortSignal): Promise<Standstill> {
+    await checkRsync(places.name)
+    if (isRepeated) await writeFile(places.notes, '', { flag: 'a' })
+    this.#mayHaveFolders = true
+    const staging = new Staging(this.#volumesDirectory, places.name)
+    try {
+      let atMs = 0
+      const wasEqual = await staging.approach(() => { atMs = this.#deps.clock.wallMs() }, signal)
+      const standstill = wasEqual ? { atMs, frozenMs: 0 } : await this.#whileFrozen(places, (frozen) => staging.finish(frozen), signal)
+      if (await isThere(places.notes)) await staging.note(signal)
+      return standstill
+    } finally {
+      staging.close()
+    }
+  }
+
+  #whileFrozen(places: Places, run: FrozenWork['run'], signal: AbortSignal): Promise<Standstill> {
+    const pods: FrozenWork['pods'] = async () => {
+      const found = await unlessAborted(podsToFreeze(this.#deps, places), signal)
+      signal.throwIfAborted()
+      return found ?? []
+    }
+    return this.freezer.whileFrozen({ volume: places.name, pods, run, signal })
+  }
+
+  /** Every failure is told as noInstant, or is got round by who accepts that. */
+  async #failed(places: Places, wish: InstantWish, error: unknown): Promise<Instant> {
+    const refusal = noInstant.is(error) ? error : noInstant.make({ volume: places.name, obstacle: 'other', reason: messageOf(error) }, error)
+    // A staging folder that cannot be completed only takes room that Pods need.
+    if (refusal.details.obstacle === 'room') await this.#remove(places)
+    if (wish.acceptsLive !== true || wish.signal?.aborted === true || this.#stopping.signal.aborted) throw refusal
+    this.#warnOfLive(refusal)
+    return { folder: places.folder, atMs: this.#deps.clock.wallMs(), frozenMs: 0 }
+  }
+
+  #warnOfLive({ message, details }: ReturnType<typeof noInstant.make>): void {
+    const volume = referenceTo(persistentVolumes, { metadata: { name: details.volume } })
+    this.#deps.recorder.event(volume, 'Warning', 'NotOneInstant', `its files are read one after the other, while Pods may write, since ${message}`)
   }
 }

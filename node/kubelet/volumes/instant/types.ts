@@ -14,6 +14,8 @@ export interface InstantWish {
   readonly hook?: Hook | undefined
   /** Whether more instants will follow. What makes the next one quick then stays on the disk, until `forget`. */
   readonly isRepeated?: boolean | undefined
+  /** For who would rather have the files as they change than nothing. An event of the volume says when that happens, and why. */
+  readonly acceptsLive?: boolean | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -37,6 +39,11 @@ export interface VolumeInstants {
    * Rejects with noInstant, whose message says why, and with what `read` rejects with.
    */
   use<T>(volume: string, wish: InstantWish, read: (instant: Instant) => Promise<T>): Promise<T>
+  /**
+   * Makes a new folder beside the volumes that holds this one as of one instant, or else as `acceptsLive` has it. Rejects with noInstant
+   * if the disk has no room, and with pathFailed.
+   */
+  copyTo(volume: string, target: string): Promise<void>
   /** No more instants will follow: frees what was kept for them. It is quick if nothing was. */
   forget(volume: string): Promise<void>
 }

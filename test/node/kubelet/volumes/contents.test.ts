@@ -5,21 +5,26 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { VolumeContents } from '../../../../node/kubelet/volumes/contents.ts'
+import { InstantBench } from '../../../support/instant-bench.ts'
 
 describe('kubelet / volumes / contents', () => {
+  let root: string
   let folder: string
+  let bench: InstantBench
   let contents: VolumeContents
   let used: string
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'shoal-contents-'))
+    root = mkdtempSync(join(tmpdir(), 'shoal-contents-'))
+    bench = new InstantBench(root)
+    folder = bench.volumesDirectory
     used = ''
-    contents = new VolumeContents({ isUsed: (path) => path === used, volumesDirectory: folder })
+    contents = new VolumeContents({ isUsed: (path) => path === used, instants: bench.instants, volumesDirectory: folder })
     mkdirSync(join(folder, 'pvc-1'), { mode: 0o777 })
     writeFileSync(join(folder, 'pvc-1/data'), 'good', { mode: 0o640 })
     chownSync(join(folder, 'pvc-1/data'), 999, 998)
     chownSync(join(folder, 'pvc-1'), 0, 998)
   })
-  afterEach(() => rmSync(folder, { recursive: true }))
+  afterEach(() => rmSync(root, { recursive: true }))
   const saved = async (): Promise<Buffer> => Buffer.concat(await (await contents.archive('pvc-1')).toArray())
 
   it('come back as they were, with owners and modes, in place of all that is there', async () => {
@@ -29,14 +34,14 @@ describe('kubelet / volumes / contents', () => {
     await contents.replace('pvc-1', Readable.from([archive]))
     const { uid, gid, mode } = statSync(join(folder, 'pvc-1/data'))
     deepEqual([readFileSync(join(folder, 'pvc-1/data'), 'utf8'), uid, gid, mode & 0o7777, statSync(join(folder, 'pvc-1')).gid], ['good', 999, 998, 0o640, 998])
-    deepEqual([readdirSync(join(folder, 'pvc-1')), readdirSync(folder)], [['data'], ['pvc-1']])
+    deepEqual([readdirSync(join(folder, 'pvc-1')), readdirSync(folder)], [['data'], ['.instants', 'pvc-1']])
   })
   it('stay as they are when an archive is cut off, or none at all', async () => {
     const archive = await saved()
     for (const part of [archive.subarray(0, archive.length / 2), Buffer.from('no archive')]) {
       await rejects(contents.replace('pvc-1', Readable.from([part])), /the volume is as it was: tar/)
     }
-    deepEqual([readFileSync(join(folder, 'pvc-1/data'), 'utf8'), readdirSync(folder)], ['good', ['pvc-1']])
+    deepEqual([readFileSync(join(folder, 'pvc-1/data'), 'utf8'), readdirSync(folder)], ['good', ['.instants', 'pvc-1']])
   })
   it('stay as they are while a Pod has them', async () => {
     used = join(folder, 'pvc-1')

@@ -7,25 +7,30 @@ import { createClient } from '../../../../node/client/client.ts'
 import { fillVolume, isToFill } from '../../../../node/kubelet/volumes/copier.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
 import { FakeApi } from '../../../support/fake-api.ts'
+import { InstantBench } from '../../../support/instant-bench.ts'
 import { makeVolume, onNode } from '../../../support/volume-fixtures.ts'
 
 const path = '/api/v1/persistentvolumes'
 
 describe('kubelet / volumes / copier', () => {
+  let root: string
   let folder: string
+  let bench: InstantBench
   let api: FakeApi
   const copy = (name: string, of: string, more: object = {}): PersistentVolume =>
     makeVolume(name, { nodeAffinity: onNode('n1') }, { annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path', 'shoal.dev/copy-of': of, ...more } })
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'shoal-copier-'))
+    root = mkdtempSync(join(tmpdir(), 'shoal-copier-'))
+    bench = new InstantBench(root)
+    folder = bench.volumesDirectory
     api = new FakeApi()
     mkdirSync(join(folder, 'v'))
     writeFileSync(join(folder, 'v/data'), 'one')
   })
-  afterEach(() => rmSync(folder, { recursive: true }))
+  afterEach(() => rmSync(root, { recursive: true }))
   const fill = async (name: string, of = 'v'): Promise<string | undefined> => {
     if (api.get(`${path}/${name}`) === undefined) api.put(path, copy(name, of) as never)
-    await fillVolume({ client: createClient(api), clock: api.clock }, api.get<PersistentVolume>(`${path}/${name}`) ?? copy(name, of), folder)
+    await fillVolume({ client: createClient(api), clock: api.clock, instants: bench.instants }, api.get<PersistentVolume>(`${path}/${name}`) ?? copy(name, of), folder)
     return api.get<PersistentVolume>(`${path}/${name}`)?.metadata.annotations?.['shoal.dev/copied-at']
   }
 
@@ -38,7 +43,7 @@ describe('kubelet / volumes / copier', () => {
     writeFileSync(join(folder, 'v/data'), 'two')
     await fill('c')
     equal(readFileSync(join(folder, 'c/data'), 'utf8'), 'one')
-    deepEqual(readdirSync(folder), ['c', 'v'])
+    deepEqual(readdirSync(folder), ['.instants', 'c', 'v'])
   })
   it('begins again what a daemon left half-done, and takes a volume without a folder for an empty one', async () => {
     mkdirSync(join(folder, '.new-c'))

@@ -1,0 +1,29 @@
+// The limits of taking a volume as of one instant.
+
+/** Pods are thawed after this long, whatever happens; that instant is given up. */
+export const freezeMostMs = 10_000
+/** Pods stay frozen for at least one tick of the file system's clock (HZ=100), so that the next write gives a file another time. */
+export const freezeLeastMs = 10
+/** A freeze waits this long for containers that are just being started; then that instant is given up. */
+export const startsPatienceMs = 30_000
+/** A probe or a hook that failed while its container was frozen is repeated so often; then its failure counts. */
+export const disturbedRepeats = 2
+
+/** Passes while the Pods run end with one that is this short, */
+export const shortPassMs = 250
+/** or that took more than this share of the one before, */
+export const passProgressShare = 0.75
+/** or with this many. */
+export const livePassesMost = 5
+/** A file that changed less than this before a pass is looked at again in the next: a write sets its time first, and then takes a while. */
+export const settleMs = 1_000
+/** While Pods are frozen, smaller files are copied though they could share blocks: sharing waits for the disk. */
+export const cloneLeastBytes = 1024 * 1024
+
+/** A staging folder leaves this share of its disk free, so that no Pod is evicted for it; otherwise it is given up. */
+export const spareDiskShare = 0.15
+/** On a fuller disk a pass may still take this share of what is free. */
+export const triflingFreeShare = 0.01
+
+/** So much of what a hook or a program said stands in a message. */
+export const saidMostChars = 500

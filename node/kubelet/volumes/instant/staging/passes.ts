@@ -1,0 +1,184 @@
+// The passes that make a staging folder equal to its volume. plan.ts says which files; file-content.ts brings their content, and rsync all
+// else: owners, modes, times, attributes, links and special files. It blocks, so it runs in a program of its own (stager.ts), whose
+// working folder is that of all volumes.
+import { spawnSync } from 'node:child_process'
+import { lstatSync, mkdirSync, rmSync, statfsSync, utimesSync, writeFileSync } from 'node:fs'
+import { noInstant, type Obstacle } from '../errors.ts'
+import { cloneLeastBytes, saidMostChars, spareDiskShare } from '../limits.ts'
+import { clone, patch, withListedFile } from './file-content.ts'
+import { bytesOf, entryAt, list } from './listing.ts'
+import { readNotes, voidNotes, writeNotes } from './notes.ts'
+import { instantFolders, instantNotes, instantStamps } from './places.ts'
+import { allowance, type Entry, fingerprint, isFile, isFolder, isLinked, isQuiet, looksAlike, type PassPlan, planPass, unsettled } from './plan.ts'
+
+/** What came of a pass. */
+export interface PassReport {
+  /** Whether the staging folder was equal to the volume when the pass began. */
+  readonly wasEqual: boolean
+  /** Without the wait for the disk, which the last pass does not have. */
+  readonly tookMs: number
+}
+
+type Changes = PassPlan['changed']
+
+/** TMPFS_MAGIC of statfs(2). It writes no pages back, so nothing tells of writes through mmap, and no file ever settles. */
+const tmpfsType = 0x01021994
+const [blockBytes, mebibyte] = [512, 1024 * 1024]
+/** By `--size-only` it leaves alone the content that is there already. */
+const rsyncOptions = ['-aHAX', '--sparse', '--numeric-ids', '--size-only', '--modify-window=-1', '--ignore-missing-args', '--from0', '--files-from=-']
+/** Of rsync: some files could not be copied, and some were gone. */
+const [partialStatus, vanishedStatus] = [23, 24]
+
+const copyOf = (path: string): string => `${instantFolders}/${path}`
+
+function remove(path: string): void {
+  if (entryAt(path) !== undefined) rmSync(bytesOf(path), { recursive: true })
+}
+
+export class Passes {
+  readonly #volume: string
+  readonly #notes: string
+  readonly #stamp: string
+  readonly #staged: Map<string, string>
+  readonly #canClone: boolean
+  readonly #canSettle = statfsSync('.').type !== tmpfsType
+  #isNoted: boolean
+
+  constructor(volume: string) {
+    this.#volume = volume
+    this.#notes = `${instantNotes}/${volume}`
+    this.#stamp = `${instantStamps}/${volume}`
+    const noted = entryAt(copyOf(volume)) === undefined ? undefined : readNotes(this.#notes)
+    this.#isNoted = noted !== undefined
+    this.#staged = new Map(noted ?? [...list(instantFolders, volume).keys()].map((path) => [path, unsettled]))
+    this.#canClone = this.#tryClone()
+  }
+
+  /** A pass while Pods write. What is not quiet gets only its content, so that little of that is left for later. Throws noInstant. */
+  live(): PassReport {
+    const startMs = performance.now()
+    const fromMs = this.#now()
+    const plan = this.#plan()
+    const listed = { fromMs, toMs: this.#now() }
+    if (plan.gone.length === 0 && plan.changed.length === 0) return { wasEqual: true, tookMs: performance.now() - startMs }
+    const quiet = new Set(plan.changed.filter(([, entry]) => isQuiet(entry, listed)).map(([path]) => path))
+    const flushMs = quiet.size === 0 ? 0 : this.#flush()
+    const settling = this.#copyContent(plan, 0).filter(([path]) => quiet.has(path))
+    if (this.#copyRest(settling, [partialStatus]) && this.#canSettle) this.#settle(settling)
+    return { wasEqual: false, tookMs: performance.now() - startMs - flushMs }
+  }
+
+  /** The pass while nobody writes: after it the two are equal. Throws noInstant. */
+  last(): PassReport {
+    const startMs = performance.now()
+    const plan = this.#plan()
+    const copied = this.#copyContent(plan, cloneLeastBytes)
+    if (copied.length < plan.changed.length) throw this.#refusal('other', 'something other than its Pods moves files in it')
+    this.#copyRest(copied, [])
+    return { wasEqual: plan.gone.length === 0 && copied.length === 0, tookMs: performance.now() - startMs }
+  }
+
+  /** Leaves what is known for the next instant. */
+  note(): void {
+    if (!this.#isNoted) writeNotes(this.#notes, this.#staged)
+    this.#isNoted = true
+  }
+
+  #plan(): PassPlan {
+    const listing = list('.', this.#volume)
+    if (listing.size === 0) throw this.#refusal('other', 'its folder is gone')
+    return planPass(listing, this.#staged)
+  }
+
+  #tryClone(): boolean {
+    const trial = `${instantStamps}/.${this.#volume}`
+    writeFileSync(this.#stamp, '\n')
+    remove(trial)
+    const isCloned = clone(this.#stamp, trial)
+    remove(trial)
+    return isCloned
+  }
+
+  /** The time that a file gets which is changed now. */
+  #now(): number {
+    utimesSync(this.#stamp, 0, 0)
+    return lstatSync(this.#stamp).ctimeMs
+  }
+
+  /** Has dirty pages written, after which a write through mmap sets a file's times again. Answers how long it took. */
+  #flush(): number {
+    const startMs = performance.now()
+    const { status, stderr } = spawnSync('sync', ['--file-system', this.#volume], { encoding: 'utf8' })
+    if (status !== 0) throw this.#refusal('other', `its disk cannot be written: ${stderr}`)
+    return performance.now() - startMs
+  }
+
+  /** Removes what is gone, makes folders, and fills files. Answers the changes but those whose files were moved meanwhile. */
+  #copyContent({ gone, changed }: PassPlan, leastCloneBytes: number): Changes {
+    voidNotes(this.#notes)
+    this.#isNoted = false
+    for (const path of gone) {
+      remove(copyOf(path))
+      this.#staged.delete(path)
+    }
+    const isToClone = (entry: Entry): boolean => this.#canClone && isFile(entry) && !isLinked(entry) && entry.size >= leastCloneBytes
+    this.#checkRoom(changed.filter(([, entry]) => !isToClone(entry)))
+    return changed.filter(([path, entry]) => this.#copyOne(path, entry, isToClone(entry)))
+  }
+
+  #copyOne(path: string, entry: Entry, isToClone: boolean): boolean {
+    const copy = copyOf(path)
+    const before = entryAt(copy)
+    const isPlainFile = (one: Entry): boolean => isFile(one) && !isLinked(one)
+    const isKept = before !== undefined && (isFolder(entry) ? isFolder(before) : isPlainFile(entry) && isPlainFile(before) && !isToClone)
+    this.#staged.set(path, unsettled)
+    if (!isKept) remove(copy)
+    if (!isKept && isFolder(entry)) mkdirSync(bytesOf(copy), 0o700)
+    return !isPlainFile(entry) || withListedFile(path, entry, (original) => {
+      if (isToClone && clone(original, copy)) return
+      if (isToClone) this.#checkRoom([[path, entry]])
+      patch(original, copy, entry.size)
+    })
+  }
+
+  #checkRoom(changes: Changes): void {
+    let [bytes, inodes] = [0, 0]
+    for (const [path, entry] of changes) {
+      const before = entryAt(copyOf(path))
+      const share = isLinked(entry) ? 1 / entry.nlink : 1
+      bytes += Math.max(0, entry.blocks - (before?.blocks ?? 0)) * blockBytes * share
+      if (before === undefined) inodes += share
+    }
+    const { bsize, bavail, blocks, ffree, files } = statfsSync('.')
+    const remedy = `${spareDiskShare * 100} % of it stay free: make room, or keep volumes on btrfs or XFS, which need no second copy`
+    if (bytes > allowance(bavail, blocks) * bsize) {
+      throw this.#refusal('room', `its staging folder needs ${Math.ceil(bytes / mebibyte)} MiB more, the disk has ${Math.floor((bavail * bsize) / mebibyte)} MiB, and ${remedy}`)
+    }
+    // btrfs counts none.
+    if (files > 0 && inodes > allowance(ffree, files)) {
+      throw this.#refusal('room', `its staging folder needs ${Math.ceil(inodes)} inodes more, the disk has ${ffree}, and ${remedy}`)
+    }
+  }
+
+  /** Has rsync do what is left of these changes. False if it ended with a status that is tolerated. */
+  #copyRest(changes: Changes, tolerated: readonly number[]): boolean {
+    if (changes.length === 0) return true
+    const input = bytesOf(changes.map(([path]) => `${path}\0`).join(''))
+    const { status, stderr, error } = spawnSync('rsync', [...rsyncOptions, '.', instantFolders], { input, maxBuffer: Infinity })
+    if (status === 0 || status === vanishedStatus) return true
+    if (status !== null && tolerated.includes(status)) return false
+    throw this.#refusal('other', `rsync failed: ${error?.message ?? stderr.toString().trim().slice(0, saidMostChars)}`)
+  }
+
+  #settle(changes: Changes): void {
+    for (const [path, entry] of changes) {
+      // rsync may have met another file under this name, if a Pod moved a folder away and back.
+      const copy = entryAt(copyOf(path))
+      if (copy !== undefined && looksAlike(entry, copy)) this.#staged.set(path, fingerprint(entry))
+    }
+  }
+
+  #refusal(obstacle: Obstacle, reason: string): Error {
+    return noInstant.make({ volume: this.#volume, obstacle, reason })
+  }
+}

@@ -1,0 +1,31 @@
+// A program of its own, which staging.ts starts for one instant of one volume. Each line of its input names a step, and is answered by a
+// line of JSON. It holds a list of all the volume's files and blocks on the disk; the daemon must do neither.
+import { createInterface } from 'node:readline'
+import { messageOf } from '../../../../base/errors.ts'
+import { failureCode } from '../../../../platform/failures.ts'
+import { noInstant, type Obstacle } from '../errors.ts'
+import { Passes, type PassReport } from './passes.ts'
+
+export type Step = 'live' | 'last' | 'note'
+
+export interface Answer {
+  readonly report?: PassReport
+  readonly refusal?: { readonly obstacle: Obstacle; readonly reason: string }
+}
+
+const [volume = ''] = process.argv.slice(2)
+let passes: Passes | undefined
+
+function answer(step: string): Answer {
+  try {
+    passes ??= new Passes(volume)
+    if (step === 'live' || step === 'last') return { report: passes[step]() }
+    passes.note()
+    return {}
+  } catch (error) {
+    if (noInstant.is(error)) return { refusal: error.details }
+    return { refusal: { obstacle: failureCode(error) === 'ENOSPC' ? 'room' : 'other', reason: messageOf(error) } }
+  }
+}
+
+for await (const step of createInterface({ input: process.stdin })) process.stdout.write(`\n${JSON.stringify(answer(step))}\n\0`)

@@ -1,0 +1,123 @@
+// The Pods that run with a volume on this machine, and the hook that runs in them.
+import type { Client } from '../../../client/client.ts'
+import { isNotFound } from '../../../client/errors.ts'
+import { persistentVolumeClaims } from '../../../client/resource-types.ts'
+import type { Pod, Volume } from '../../../objects/generated/core-v1.ts'
+import { claimOf } from '../../../objects/volumes/claims.ts'
+import { isRuntimeNotFound, runtimeError } from '../../errors.ts'
+import type { Runtime, RuntimeContainer } from '../../runtime/types.ts'
+import { containersOf, identityOf, specOf } from '../../view.ts'
+import type { ReadyVolumes } from '../ready-volumes.ts'
+import { noInstant } from './errors.ts'
+import type { RunningPod } from './freezing/freezer.ts'
+import { saidMostChars } from './limits.ts'
+import type { Hook } from './types.ts'
+
+export interface UsersDeps {
+  readonly client: Client
+  readonly runtime: Pick<Runtime, 'listContainers' | 'containerPid' | 'execSync'>
+  /** The Pods of this machine, once they are known. */
+  readonly pods: () => Promise<readonly Pod[]>
+  readonly ready: () => Pick<ReadyVolumes, 'get'>
+  /** A Pod's control group, if it has one. */
+  readonly groupOf: (pod: Pod) => Promise<string | undefined>
+}
+
+/** A volume of this machine. */
+export interface OwnVolume {
+  readonly name: string
+  readonly folder: string
+}
+
+interface User {
+  readonly pod: Pod
+  /** What the Pod calls the volume. */
+  readonly names: readonly string[]
+  readonly running: readonly RuntimeContainer[]
+}
+
+/** Whether this volume of the Pod is the one. What a new daemon has not set up again yet is known by its claim. */
+async function standsFor({ client, ready }: UsersDeps, pod: Pod, volume: Volume, own: OwnVolume): Promise<boolean> {
+  const { uid, namespace } = identityOf(pod)
+  const claim = claimOf(pod, volume)
+  if (claim === undefined) return false
+  const path = ready().get(uid, volume.name)?.path
+  if (path !== undefined) return path === own.folder
+  try {
+    const { spec } = await client.resource(persistentVolumeClaims).get(claim.name, namespace)
+    return spec?.volumeName === own.name
+  } catch (error) {
+    if (isNotFound(error)) return false
+    throw error
+  }
+}
+
+async function usersOf(deps: UsersDeps, own: OwnVolume): Promise<readonly User[]> {
+  const users: User[] = []
+  for (const pod of await deps.pods()) {
+    const { uid } = identityOf(pod)
+    const volumes = specOf(pod).volumes ?? []
+    const mayBe = (volume: Volume): boolean => claimOf(pod, volume) !== undefined && (deps.ready().get(uid, volume.name)?.path ?? own.folder) === own.folder
+    if (!volumes.some(mayBe)) continue
+    const running = (await deps.runtime.listContainers(uid)).filter(({ state }) => state === 'running')
+    const names: string[] = []
+    for (const volume of running.length === 0 ? [] : volumes) if (await standsFor(deps, pod, volume, own)) names.push(volume.name)
+    if (names.length > 0) users.push({ pod, names, running })
+  }
+  return users
+}
+
+/** The Pods that have to stand still for an instant of the volume. */
+export async function podsToFreeze(deps: UsersDeps, own: OwnVolume): Promise<readonly RunningPod[]> {
+  const withProcess = async ({ id }: RuntimeContainer): Promise<RunningPod['containers']> => {
+    try {
+      const pid = await deps.runtime.containerPid(id)
+      return pid === undefined ? [] : [{ id, pid }]
+    } catch (error) {
+      if (isRuntimeNotFound(error)) return []
+      throw error
+    }
+  }
+  return Promise.all((await usersOf(deps, own)).map(async ({ pod, running }) => ({
+    uid: identityOf(pod).uid,
+    group: await deps.groupOf(pod),
+    containers: (await Promise.all(running.map(withProcess))).flat(),
+  })))
+}
+
+/** The container of this Pod that the hook is meant for; undefined if it has none. */
+function containerFor(hook: Hook, { pod, names }: User): string | undefined {
+  const lasting = containersOf(pod).filter(({ kind }) => kind === 'app' || kind === 'sidecar')
+  const appsFirst = lasting.toSorted((one, other) => Number(other.kind === 'app') - Number(one.kind === 'app')).map(({ container }) => container)
+  if (hook.container !== undefined) return appsFirst.find(({ name }) => name === hook.container)?.name
+  return appsFirst.find(({ volumeMounts = [] }) => volumeMounts.some(({ name }) => names.includes(name)))?.name
+}
+
+/** Why the hook failed in this container; undefined if it did not. */
+async function failureOf({ runtime }: UsersDeps, hook: Hook, container: RuntimeContainer | undefined): Promise<string | undefined> {
+  if (container === undefined) return 'cannot run, for the container does not'
+  try {
+    const { exitCode, stdout, stderr } = await runtime.execSync(container.id, hook.command, hook.timeoutMs)
+    const said = Buffer.concat([stdout, stderr]).toString().trim().slice(-saidMostChars)
+    return exitCode === 0 ? undefined : `ended with status ${exitCode}${said === '' ? '' : `: ${said}`}`
+  } catch (error) {
+    if (!runtimeError.is(error)) throw error
+    const { isLate = false, isSilent = false, reason } = error.details
+    return isLate || isSilent ? `did not end within ${hook.timeoutMs / 1000} s` : `cannot run: ${reason}`
+  }
+}
+
+/** Runs the hook in each Pod that runs with the volume and has a container for it. Rejects with noInstant. */
+export async function runVolumeHook(deps: UsersDeps, own: OwnVolume, hook: Hook): Promise<void> {
+  const refuse = (reason: string): Error => noInstant.make({ volume: own.name, obstacle: 'hook', reason })
+  const users = await usersOf(deps, own)
+  const places = users.flatMap((user) => {
+    const name = containerFor(hook, user)
+    return name === undefined ? [] : [{ ...user, name }]
+  })
+  if (hook.container !== undefined && users.length > 0 && places.length === 0) throw refuse(`its hook is for the container ${hook.container}, which none of its Pods has`)
+  for (const { pod, running, name } of places) {
+    const failure = await failureOf(deps, hook, running.find((container) => container.name === name))
+    if (failure !== undefined) throw refuse(`its hook in the container ${name} of the Pod ${identityOf(pod).name} ${failure}`)
+  }
+}
