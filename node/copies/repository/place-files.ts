@@ -1,14 +1,10 @@
 // The repositories in a folder or bucket of backups, laid out as restic does it. A snapshot that a backup names cannot be removed here,
 // nor its repository: whoever tries finds it still listed. So snapshots must be forgotten and pruned in two calls of restic, not in one.
-import { Readable } from 'node:stream'
-import { buffer } from 'node:stream/consumers'
+import type { Readable } from 'node:stream'
 import { marksAt, repositoriesFolder } from '../../backup/places/marks.ts'
 import type { Place } from '../../backup/places/types.ts'
 import { isRepositoryName } from '../../objects/volumes/copies/names.ts'
 import { type ByteRange, type FileKind, type FileName, type ListedFile, pathOf, type RepositoryFiles } from './files.ts'
-
-/** restic's locks by place and repository. They are not put into the place, which may take no file, or never give one up. */
-const locks = new Map<string, Map<string, Buffer>>()
 
 /** The repositories of a place. Its functions throw SHOAL_BACKUP_PLACE_FAILED. */
 export const placeFiles = (place: Place): RepositoryFiles => new PlaceFiles(place)
@@ -28,22 +24,16 @@ class PlaceFiles implements RepositoryFiles {
   }
 
   async list(repository: string, kind: FileKind): Promise<readonly ListedFile[]> {
-    if (kind === 'locks') return [...this.#locks(repository)].map(([name, bytes]) => ({ name, size: bytes.length }))
     const files = await this.#place.listBelow(`${folderOf(repository)}/${kind}`)
     return files.map(({ name, sizeBytes }) => ({ name: name.slice(name.lastIndexOf('/') + 1), size: sizeBytes }))
   }
 
   async size(repository: string, file: FileName): Promise<number | undefined> {
-    if (file.kind === 'locks') return this.#locks(repository).get(file.name)?.length
     const wanted = nameOf(repository, file)
     return (await this.#place.list(wanted)).find(({ name }) => name === wanted)?.sizeBytes
   }
 
   async read(repository: string, file: FileName, range?: ByteRange): Promise<Readable | undefined> {
-    if (file.kind === 'locks') {
-      const bytes = this.#locks(repository).get(file.name)?.subarray(range?.start, range === undefined ? undefined : range.end + 1)
-      return bytes === undefined ? undefined : Readable.from(bytes)
-    }
     try {
       return await this.#place.open(nameOf(repository, file), range)
     } catch (error) {
@@ -54,17 +44,10 @@ class PlaceFiles implements RepositoryFiles {
   }
 
   async save(repository: string, file: FileName, content: AsyncIterable<Uint8Array>): Promise<void> {
-    if (file.kind !== 'locks') return void await this.#place.save(nameOf(repository, file), content)
-    const bytes = await buffer(content)
-    locks.set(this.#locksKey(repository), this.#locks(repository).set(file.name, bytes))
+    await this.#place.save(nameOf(repository, file), content)
   }
 
   async remove(repository: string, file: FileName): Promise<void> {
-    if (file.kind === 'locks') {
-      this.#locks(repository).delete(file.name)
-      if (this.#locks(repository).size === 0) locks.delete(this.#locksKey(repository))
-      return
-    }
     const isMarked = file.kind === 'snapshots' && (await this.#marked(repository)).some((id) => file.name.startsWith(id))
     if (!isMarked) await this.#place.remove(nameOf(repository, file))
   }
@@ -72,18 +55,9 @@ class PlaceFiles implements RepositoryFiles {
   async removeAll(repository: string): Promise<void> {
     if ((await this.#marked(repository)).length > 0) return
     await this.#place.removeBelow(folderOf(repository))
-    locks.delete(this.#locksKey(repository))
   }
 
   async #marked(repository: string): Promise<readonly string[]> {
     return (await marksAt(this.#place)).filter((mark) => mark.repository === repository).map(({ snapshot }) => snapshot)
-  }
-
-  #locksKey(repository: string): string {
-    return `${repository} ${this.#place.address}`
-  }
-
-  #locks(repository: string): Map<string, Buffer> {
-    return locks.get(this.#locksKey(repository)) ?? new Map()
   }
 }
