@@ -18,13 +18,15 @@ export interface ActDeps extends Pick<ControllerDeps, 'client'> {
 /** What a patch must name so that it changes this object at this version only. */
 const as = ({ metadata }: PersistentVolumeClaim | PersistentVolume): { readonly uid: string | undefined; readonly resourceVersion: string | undefined } => ({ uid: metadata.uid, resourceVersion: metadata.resourceVersion })
 
-async function patchClaim(deps: ActDeps, claim: PersistentVolumeClaim, body: { readonly metadata?: object; readonly spec?: object; readonly status?: object }): Promise<void> {
+/** Patches this version of the claim, or with `status` its status. */
+export async function patchClaim(deps: ActDeps, claim: PersistentVolumeClaim, body: { readonly metadata?: object; readonly spec?: object; readonly status?: object }): Promise<void> {
   const { name = '', namespace } = claim.metadata
   const subresource = body.status === undefined ? {} : { subresource: 'status' }
   deps.claims.assume(await deps.client.resource(claimType).patch(name, namespace, { ...body, metadata: { ...body.metadata, ...as(claim) } }, subresource))
 }
 
-async function patchVolume(deps: ActDeps, volume: PersistentVolume, body: { readonly metadata?: object; readonly spec?: object; readonly status?: object }): Promise<void> {
+/** The same for a volume. */
+export async function patchVolume(deps: ActDeps, volume: PersistentVolume, body: { readonly metadata?: object; readonly spec?: object; readonly status?: object }): Promise<void> {
   const subresource = body.status === undefined ? {} : { subresource: 'status' }
   deps.volumes.assume(await deps.client.resource(volumeType).patch(volume.metadata.name ?? '', undefined, { ...body, metadata: { ...body.metadata, ...as(volume) } }, subresource))
 }
@@ -56,7 +58,8 @@ export async function actOnClaim(deps: ActDeps, claim: PersistentVolumeClaim, st
   }
 }
 
-async function createVolume(deps: ActDeps, volume: PersistentVolume): Promise<void> {
+/** Makes the volume, unless it is there. */
+export async function createVolume(deps: ActDeps, volume: PersistentVolume): Promise<void> {
   await deps.client.resource(volumeType).create(volume).then((made) => deps.volumes.assume(made), ifAlreadyExists(undefined))
 }
 

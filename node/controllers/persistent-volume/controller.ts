@@ -1,5 +1,5 @@
-// Binds claims and volumes, has volumes made and reclaimed, keeps both while they are in use, and tells Pods that wait for a
-// peer with their data. Keys are claims; volumes and Pods with a prefix. See the plans for what is decided.
+// Binds claims and volumes, has volumes made and reclaimed, keeps both while they are in use, gives claims other volumes (replacing/), and
+// tells Pods that wait for a peer with their data. Keys are claims; volumes and Pods with a prefix. See the plans for what is decided.
 import type { WorkResult } from '../../base/work-queue.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { together } from '../../client/informer.ts'
@@ -11,12 +11,14 @@ import { volumesDirectory } from '../../objects/volumes/annotations.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
 import { defaultClassOf } from '../../objects/volumes/classes.ts'
 import { classNameOf, homeOf, isBound } from '../../objects/volumes/matching.ts'
+import { requestOf } from '../../objects/volumes/replacing/request.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { volumeRetellMs } from '../limits.ts'
 import { Telling } from '../telling.ts'
 import { actOnClaim, actOnVolume } from './act.ts'
-import { isRecreated, waitingMessage } from './loss.ts'
+import { beginsEmpty, waitingMessage } from './loss.ts'
 import { planClaim } from './plan.ts'
+import { Replacer } from './replacing/replacer.ts'
 import type { Tell } from './types.ts'
 import { planVolume } from './volume-plan.ts'
 
@@ -50,6 +52,7 @@ class PersistentVolumeController implements Controller {
   readonly #pods
   readonly #events
   readonly #telling: Telling
+  readonly #replacer: Replacer
 
   constructor(deps: ControllerDeps) {
     this.#deps = deps
@@ -63,16 +66,22 @@ class PersistentVolumeController implements Controller {
     this.#volumes.addIndex(homeIndex, (volume) => [homeOf(volume) ?? ''])
     this.#pods.addIndex(claimIndex, claimKeysOf)
     this.#events = deps.events('persistentvolume-controller')
+    this.#replacer = new Replacer({
+      ...deps, events: this.#events,
+      claims: this.#claims, volumes: this.#volumes, classes: this.#classes, nodes: this.#nodes, pods: this.#pods,
+      meantFor: (key) => this.#volumes.cache.byIndex(claimIndex, key),
+      usersOf: (key) => this.#pods.cache.byIndex(claimIndex, key),
+    })
   }
 
   watch(sink: KeySink): () => void {
     return together(
       this.#claims.onChange(({ object }) => this.#claimChanged(sink, object)),
       this.#volumes.onChange(({ object, previous }) => this.#volumeChanged(sink, object, previous)),
-      this.#classes.onChange(() => this.#unbound(sink)),
+      this.#classes.onChange(() => this.#claims.cache.keys().forEach((key) => sink.add(key))),
       this.#nodes.onChange(({ kind, object, previous }) => {
         const isSame = kind === 'updated' && isUnreachable(object) === isUnreachable(previous) && object.metadata.annotations?.[volumesDirectory] === previous.metadata.annotations?.[volumesDirectory]
-        if (!isSame) this.#nodeChanged(sink, object)
+        if (!isSame || object.spec?.unschedulable !== previous?.spec?.unschedulable) this.#nodeChanged(sink, object)
       }),
       this.#pods.onChange(({ object }) => {
         const keys = claimKeysOf(object)
@@ -85,6 +94,7 @@ class PersistentVolumeController implements Controller {
   #claimChanged(sink: KeySink, claim: PersistentVolumeClaim): void {
     const key = keyOf(claim)
     sink.add(key)
+    for (const pod of this.#pods.cache.byIndex(claimIndex, key)) sink.add(`${podPrefix}${keyOf(pod)}`)
     const named = claim.spec?.volumeName ?? ''
     if (named !== '') sink.add(`${volumePrefix}${named}`)
     for (const volume of this.#volumes.cache.byIndex(claimIndex, key)) sink.add(`${volumePrefix}${volume.metadata.name}`)
@@ -98,12 +108,13 @@ class PersistentVolumeController implements Controller {
     }
   }
 
-  /** A class or a free volume may be what a claim waits for. */
+  /** A free volume may be what a claim waits for. */
   #unbound(sink: KeySink): void {
     for (const claim of this.#claims.cache.list()) if (!isBound(claim)) sink.add(keyOf(claim))
   }
 
   #nodeChanged(sink: KeySink, node: Node): void {
+    this.#replacer.nodeChanged(node)
     this.#unbound(sink)
     for (const volume of this.#volumes.cache.byIndex(homeIndex, node.metadata.name ?? '')) {
       sink.add(`${volumePrefix}${volume.metadata.name}`)
@@ -136,7 +147,7 @@ class PersistentVolumeController implements Controller {
       users: this.#pods.cache.byIndex(claimIndex, key),
     })
     this.#tell(key, plan.tell, (tell) => this.#events.event(referenceTo(claimType, claim), tell.type, tell.reason, tell.message))
-    if (plan.step === undefined) return retold(plan.tell)
+    if (plan.step === undefined) return await this.#replacer.claim(claim) ?? retold(plan.tell)
     await actOnClaim({ client: this.#deps.client, claims: this.#claims, volumes: this.#volumes }, claim, plan.step)
     if (plan.step.kind === 'provision') this.#events.event(referenceTo(claimType, claim), 'Normal', 'ProvisioningSucceeded', `Successfully provisioned volume ${plan.step.volume.metadata.name}`)
     return settled
@@ -148,18 +159,20 @@ class PersistentVolumeController implements Controller {
       this.#telling.tell(key, [])
       return settled
     }
-    const plan = planVolume({ volume, claim: this.#claims.cache.get(claimRefOf(volume)), nodes: this.#nodes.cache.list() })
+    const claim = this.#claims.cache.get(claimRefOf(volume))
+    if (await this.#replacer.volume(volume, claim)) return settled
+    const plan = planVolume({ volume, claim, nodes: this.#nodes.cache.list() })
     this.#tell(key, plan.tell, (tell) => this.#events.event(referenceTo(volumeType, volume), tell.type, tell.reason, tell.message))
     if (plan.step === undefined) return retold(plan.tell)
     await actOnVolume({ client: this.#deps.client, claims: this.#claims, volumes: this.#volumes }, volume, plan.step)
     return settled
   }
 
-  #waiting(key: string, podKey: string): WorkResult {
+  async #waiting(key: string, podKey: string): Promise<WorkResult> {
     const pod = this.#pods.cache.get(podKey)
-    // What is given up by itself is not waited for.
-    const kept = (pod === undefined ? [] : this.#volumesOf(pod)).filter((volume) => !isRecreated(this.#classes.cache.get(classNameOf(volume))))
-    const message = pod === undefined ? undefined : waitingMessage(pod, kept, this.#nodes.cache.list())
+    if (pod !== undefined) await this.#replacer.pod(pod)
+    const whyNot = (volume: PersistentVolume): string | undefined => this.#replacer.whyNotAutomatic(this.#claims.cache.get(claimRefOf(volume)))
+    const message = pod === undefined ? undefined : waitingMessage(pod, this.#awaitedBy(pod), this.#nodes.cache.list(), whyNot)
     const tell: Tell | undefined = message === undefined ? undefined : { type: 'Warning', reason: 'WaitingForPeer', message }
     this.#tell(key, tell, ({ type, reason }) => {
       if (pod !== undefined) this.#events.event(referenceTo(podType, pod), type, reason, tell?.message ?? '')
@@ -167,8 +180,14 @@ class PersistentVolumeController implements Controller {
     return retold(tell)
   }
 
-  #volumesOf(pod: Pod): readonly PersistentVolume[] {
-    return claimKeysOf(pod).flatMap((key) => this.#volumes.cache.get(this.#claims.cache.get(key)?.spec?.volumeName ?? '') ?? [])
+  /** The Pod's volumes, without those that are being replaced or are given up by themselves. */
+  #awaitedBy(pod: Pod): readonly PersistentVolume[] {
+    return claimKeysOf(pod).flatMap((key) => {
+      const claim = this.#claims.cache.get(key)
+      const volume = this.#volumes.cache.get(claim?.spec?.volumeName ?? '')
+      if (claim === undefined || volume === undefined || requestOf(claim) !== undefined) return []
+      return beginsEmpty(claim, volume, this.#classes.cache.get(classNameOf(volume))) ? [] : [volume]
+    })
   }
 
   /** Tells what was not told lately of this object; of another object of the name (another `uid`) everything anew. */

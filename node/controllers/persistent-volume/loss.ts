@@ -1,14 +1,20 @@
 // Volumes whose peer is gone. Their claims wait, and their Pods say so; unless somebody gives a volume up, or its class says
 // that all such volumes are: then the claim is deleted and made anew, empty. What is to be made is noted on the volume first.
 // Pure. Shoal's own: Kubernetes leaves this to people.
+import { keyOf } from '../../client/object-cache.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
 import type { StorageClass } from '../../objects/generated/storage-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
+import { isShutDown } from '../../objects/pods/shutdown.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { abandonVolume, bindCompleted, boundByController, claimToRemake, olderStorageProvisioner, selectedNode, storageProvisioner } from '../../objects/volumes/annotations.ts'
 import { onPeerLossAnnotation } from '../../objects/volumes/classes.ts'
+import { copiesOf, newestCopy } from '../../objects/volumes/copies/copies.ts'
+import { copySettingsOf } from '../../objects/volumes/copies/settings.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
+import { previousVolume, replaceProgress } from '../../objects/volumes/replacing/annotations.ts'
+import { notAsking, requestOf } from '../../objects/volumes/replacing/request.ts'
 import type { ClaimPlan } from './types.ts'
 
 interface LossView {
@@ -26,24 +32,28 @@ export function goneHome(volume: PersistentVolume, nodes: readonly Node[]): stri
   return node === undefined || isUnreachable(node) ? home : undefined
 }
 
-/** Whether claims of the class are made anew by themselves when their peer is gone. */
-export const isRecreated = (storageClass: StorageClass | undefined): boolean => storageClass?.metadata.annotations?.[onPeerLossAnnotation] === 'recreate'
+/** Whether the claim is made anew by itself when its peer is gone: its class says so, and it has not asked to come back from a copy. */
+export function beginsEmpty(claim: PersistentVolumeClaim, volume: PersistentVolume, storageClass: StorageClass | undefined): boolean {
+  if (storageClass?.metadata.annotations?.[onPeerLossAnnotation] !== 'recreate' || requestOf(claim) !== undefined) return false
+  return copySettingsOf(claim, storageClass)?.comeBackAfterMs === undefined || newestCopy(volume) === undefined
+}
 
 /** Steps towards a new claim, or undefined when the volume is not given up. */
 export function planLoss({ claim, storageClass, nodes, users }: LossView, volume: PersistentVolume): ClaimPlan | undefined {
   const isAsked = claim.metadata.annotations?.[abandonVolume] === volume.metadata.name
   // While a Pod may still be there the volume is not given up by itself: the peer may come back with it.
-  const isAutomatic = isRecreated(storageClass) && goneHome(volume, nodes) !== undefined
+  const isAutomatic = beginsEmpty(claim, volume, storageClass) && goneHome(volume, nodes) !== undefined
     && !users.some((pod) => (pod.spec?.nodeName ?? '') !== '')
   const noted = volume.metadata.annotations?.[claimToRemake]
   if (!isAsked && !isAutomatic) return noted === undefined ? undefined : { step: { kind: 'remember', volume, text: undefined } }
   const text = remakeText(claim)
   if (text !== undefined && noted !== text) return { step: { kind: 'remember', volume, text } }
-  const message = `The volume ${volume.metadata.name} on the peer ${homeOf(volume) ?? 'that had it'} is given up. The claim is made anew, empty.`
+  const kept = copiesOf(volume).length === 0 ? '' : ` Its copies are kept: shoal volume copies ${keyOf(claim)}`
+  const message = `The volume ${volume.metadata.name} on the peer ${homeOf(volume) ?? 'that had it'} is given up. The claim is made anew, empty.${kept}`
   return { step: { kind: 'delete' }, tell: { type: 'Warning', reason: 'VolumeAbandoned', message } }
 }
 
-const ofBinding = new Set<string>([bindCompleted, boundByController, selectedNode, storageProvisioner, olderStorageProvisioner, abandonVolume])
+const ofBinding = new Set<string>([bindCompleted, boundByController, selectedNode, storageProvisioner, olderStorageProvisioner, abandonVolume, previousVolume, replaceProgress, ...Object.keys(notAsking)])
 
 /** The claim without its binding, as JSON; undefined for claims that come and go with a Pod. */
 function remakeText(claim: PersistentVolumeClaim): string | undefined {
@@ -60,16 +70,27 @@ export function claimNotedOn(volume: PersistentVolume): PersistentVolumeClaim | 
   return text === undefined ? undefined : JSON.parse(text) as PersistentVolumeClaim
 }
 
-/** What a Pod is told that waits for a peer because of its volume; undefined when it does not. */
-export function waitingMessage(pod: Pod, volumes: readonly PersistentVolume[], nodes: readonly Node[]): string | undefined {
+/** What a Pod is told that waits for a peer because of its volume; undefined when it does not. `whyNot` answers as `whyNotAutomatic` does. */
+export function waitingMessage(
+  pod: Pod, volumes: readonly PersistentVolume[], nodes: readonly Node[], whyNot: (volume: PersistentVolume) => string | undefined = () => '',
+): string | undefined {
   if (isPodTerminal(pod)) return undefined
   for (const volume of volumes) {
     const home = goneHome(volume, nodes)
     const at = pod.spec?.nodeName ?? ''
     if (home === undefined || (at !== '' && at !== home)) continue
     const { namespace, name } = volume.spec?.claimRef ?? {}
+    const how = nodes.some((node) => node.metadata.name === home && isShutDown(node)) ? 'was shut down' : 'is gone'
+    const lost = `The volume of its claim ${name} lies on the peer ${home}, which ${how}`
+    const copy = newestCopy(volume)
+    if (copy !== undefined) return `${lost}. ${outlook(whyNot(volume))} To go on now from the copy of ${copy.at}: shoal volume recover ${namespace}/${name}`
     const always = volume.spec?.storageClassName === undefined ? '' : ` To have that done always: kubectl annotate storageclass ${volume.spec.storageClassName} ${onPeerLossAnnotation}=recreate`
-    return `The volume of its claim ${name} lies on the peer ${home}, which is gone: the Pod waits until it is back. To give up the data and begin empty elsewhere: shoal volume abandon ${namespace}/${name}.${always}`
+    return `${lost}: the Pod waits until it is back. To give up the data and begin empty elsewhere: shoal volume abandon ${namespace}/${name}.${always}`
   }
   return undefined
+}
+
+function outlook(whyNot: string | undefined): string {
+  if (whyNot === undefined) return 'Unless it is back in time, the claim comes back by itself.'
+  return whyNot === '' ? 'The Pod waits until it is back.' : `The claim does not come back by itself: ${whyNot}.`
 }

@@ -61,8 +61,7 @@ function emptiest({ nodes, volumesOn }: ProvisioningView, storageClass: StorageC
 }
 
 /** A volume of ours for the claim, on this Node. */
-export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageClass, node: Node): PersistentVolume {
-  const name = `pvc-${claim.metadata.uid}`
+export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageClass, node: Node, name = `pvc-${claim.metadata.uid}`): PersistentVolume {
   const hostname = node.metadata.labels?.[hostnameLabel] ?? node.metadata.name ?? ''
   return {
     metadata: { name, annotations: { [provisionedBy]: ownProvisioner, [selectedNode]: node.metadata.name ?? '' }, finalizers: [volumeProtection, folderFinalizer] },

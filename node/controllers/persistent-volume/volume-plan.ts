@@ -5,6 +5,7 @@ import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../object
 import { boundByController, folderFinalizer, provisionedBy, volumeProtection } from '../../objects/volumes/annotations.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
+import { isSetAside } from '../../objects/volumes/replacing/annotations.ts'
 import { claimNotedOn } from './loss.ts'
 import { type VolumePlan, warn } from './types.ts'
 
@@ -20,15 +21,23 @@ export function planVolume(view: VolumeView): VolumePlan {
   const { volume, claim } = view
   const reference = volume.spec?.claimRef
   if (reference === undefined || reference.uid === undefined || reference.uid === '') return volume.metadata.deletionTimestamp === undefined ? phase(volume, 'Available') : planEnd(view)
-  if (claim === undefined || claim.metadata.uid !== reference.uid) return planReleased(view)
+  if (claim === undefined || claim.metadata.uid !== reference.uid) return isSetAside(volume) ? planSetAside(view) : planReleased(view)
   const bound = claim.spec?.volumeName ?? ''
   if (bound === volume.metadata.name) return phase(volume, 'Bound')
+  if (isSetAside(volume)) return planSetAside(view)
   if (bound === '') return {}
+  if (volume.metadata.deletionTimestamp !== undefined && volume.status?.phase === 'Released') return planEnd(view)
   return planElsewhere(volume)
 }
 
 function phase(volume: PersistentVolume, wanted: string): VolumePlan {
   return volume.status?.phase === wanted ? {} : { step: { kind: 'phase', phase: wanted } }
+}
+
+/** It stays, whatever its reclaim policy, until somebody deletes it. */
+function planSetAside(view: VolumeView): VolumePlan {
+  const { volume } = view
+  return volume.metadata.deletionTimestamp === undefined || volume.status?.phase !== 'Released' ? phase(volume, 'Released') : planEnd(view)
 }
 
 /** Its claim is bound to another volume. */

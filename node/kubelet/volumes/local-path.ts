@@ -1,13 +1,17 @@
 // Volumes of the class `local-path`: folders that Shoal itself makes for a claim when the first Pod comes. They outlive the Pods;
 // reclaimer.ts removes them with their PersistentVolume.
-import { chmod, mkdir } from 'node:fs/promises'
+import { chmod, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { required } from '../../../protocol/base/assert.ts'
-import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
+import type { PersistentVolume, Pod } from '../../objects/generated/core-v1.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
+import { newestCopy } from '../../objects/volumes/copies/copies.ts'
+import { replacedBy, whyClosed } from '../../objects/volumes/replacing/annotations.ts'
 import { copyOf, isToBeCopied } from '../../objects/volumes/snapshots.ts'
+import { ifMissing } from '../../platform/failures.ts'
 import { failedTo, volumeFailed } from '../errors.ts'
 import { GroupOwnership } from './group-ownership.ts'
+import { makeVolumeFolder } from './instant/subvolumes.ts'
 import type { VolumeKind, VolumeKindDeps } from './types.ts'
 
 /** The folder of a volume that Shoal made. Its name is the volume's: a DNS name, and so never a path. */
@@ -25,6 +29,8 @@ export function localPathKind({ folders, contents }: VolumeKindDeps): VolumeKind
       const folder = ownFolder(folders.volumesDirectory, own)
       if (contents.isReplacing(own.metadata.name ?? '')) throw volumeFailed.make({ volume: volume.name, reason: 'its content is being restored from an archive' })
       if (isToBeCopied(own)) throw volumeFailed.make({ volume: volume.name, reason: `its content is still being copied from ${own.metadata.annotations?.[copyOf]}` })
+      const refusal = whyClosedTo(pod, own) ?? await whyLost(own, folder).catch(failedTo(volume.name, 'look at its folder'))
+      if (refusal !== undefined) throw volumeFailed.make({ volume: volume.name, reason: refusal })
       await makeFolder(folder).catch(failedTo(volume.name, 'make its folder'))
       await ownership.give(pod, volume.name, folder)
       return folder
@@ -33,8 +39,22 @@ export function localPathKind({ folders, contents }: VolumeKindDeps): VolumeKind
   }
 }
 
+/** A Pod that runs keeps a volume that is about to be replaced, until it is ended. */
+function whyClosedTo(pod: Pod, volume: PersistentVolume): string | undefined {
+  const closed = whyClosed(volume)
+  const keepsIt = volume.metadata.annotations?.[replacedBy] !== undefined && (pod.status?.phase ?? 'Pending') !== 'Pending'
+  return closed === undefined || keepsIt ? undefined : `${volume.metadata.name} ${closed}`
+}
+
+/** A machine with a new disk and its old name must not begin empty: its next copies would push out those that have the data. */
+async function whyLost(volume: PersistentVolume, folder: string): Promise<string | undefined> {
+  const copy = newestCopy(volume)
+  if (copy === undefined || copy.bytes === 0 || await stat(folder).then(() => true, ifMissing(false))) return undefined
+  const { namespace, name } = volume.spec?.claimRef ?? {}
+  return `its folder ${folder} is gone. To go on from the copy of ${copy.at}: shoal volume recover ${namespace}/${name}`
+}
+
 /** Every user may write into a new folder, as into an emptyDir; later its owners decide. */
 export async function makeFolder(folder: string): Promise<void> {
-  const made = await mkdir(folder, { recursive: true })
-  if (made !== undefined) await chmod(folder, 0o777)
+  if (await makeVolumeFolder(folder)) await chmod(folder, 0o777)
 }

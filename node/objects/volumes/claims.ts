@@ -25,3 +25,7 @@ export function claimsOf(pod: Pod): readonly UsedClaim[] {
 
 /** `namespace/name` of the Pod's claims. */
 export const claimKeysOf = (pod: Pod): readonly string[] => claimsOf(pod).map((claim) => `${pod.metadata.namespace ?? ''}/${claim.name}`)
+
+/** The same without those that come and go with the Pod: only these tie its successor to a peer. */
+export const lastingClaimKeysOf = (pod: Pod): readonly string[] =>
+  claimsOf(pod).filter(({ isEphemeral }) => !isEphemeral).map((claim) => `${pod.metadata.namespace ?? ''}/${claim.name}`)

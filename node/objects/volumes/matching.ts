@@ -6,6 +6,7 @@ import { meetsNodeSelector } from '../pods/node-match.ts'
 import { selects } from '../pods/label-match.ts'
 import { compareQuantities, quantity } from '../quantity.ts'
 import { bindCompleted, hostnameLabel, selectedNode } from './annotations.ts'
+import { isSetAside } from './replacing/annotations.ts'
 
 /** The name of the class that a claim or a volume belongs to; empty for none. */
 export const classNameOf = (object: { readonly spec?: { readonly storageClassName?: string | undefined } | undefined }): string => object.spec?.storageClassName ?? ''
@@ -63,6 +64,9 @@ export function isMeantFor(volume: PersistentVolume, claim: PersistentVolumeClai
     && (reference.uid === undefined || reference.uid === '' || reference.uid === claim.metadata.uid)
 }
 
+/** A claim that was made anew to begin empty keeps its old volume within reach, and is not bound to it. */
+const isSetAsideFor = (volume: PersistentVolume, claim: PersistentVolumeClaim): boolean => isSetAside(volume) && volume.spec?.claimRef?.uid === claim.metadata.uid
+
 export interface MatchLimits {
   /** Only volumes that this Node reaches. */
   readonly node?: Node
@@ -76,7 +80,7 @@ export interface MatchLimits {
 export function bestVolume(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[], limits: MatchLimits = {}): PersistentVolume | undefined {
   let best: PersistentVolume | undefined
   for (const volume of volumes) {
-    if (volume.metadata.deletionTimestamp !== undefined || limits.taken?.has(volume.metadata.name ?? '') === true) continue
+    if (volume.metadata.deletionTimestamp !== undefined || isSetAsideFor(volume, claim) || limits.taken?.has(volume.metadata.name ?? '') === true) continue
     if (mismatch(volume, claim) !== undefined || (limits.node !== undefined && !reaches(volume, limits.node))) continue
     if (isMeantFor(volume, claim)) return volume
     if (limits.onlyMeant === true || volume.spec?.claimRef !== undefined || volume.status?.phase !== 'Available') continue

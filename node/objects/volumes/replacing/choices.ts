@@ -2,8 +2,8 @@
 // controller all ask here, and people are told the same everywhere. Pure.
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/core-v1.ts'
 import { shortDuration, timeMs } from '../../times.ts'
-import { copiesOf, type Copy } from '../copies/copies.ts'
-import { holderWords } from '../copies/names.ts'
+import { type Copy, ownCopiesOf, sourcesOf } from '../copies/copies.ts'
+import { holderWords, keyOfRepository } from '../copies/names.ts'
 import { homeOf } from '../matching.ts'
 import { isSetAside, setAside } from './annotations.ts'
 import { newest } from './request.ts'
@@ -25,10 +25,13 @@ export interface Instant {
 /** What a request's source stands for. */
 export type Choice = { readonly kind: 'copy'; readonly instant: Instant } | { readonly kind: 'set aside'; readonly volume: PersistentVolume }
 
-/** The instants of which a volume has copies, the newest first. */
+/** The same text for all copies of one instant. Each volume counts its own rounds. */
+export const instantOf = ({ repository, round }: Copy): string => `${keyOfRepository(repository)} ${round}`
+
+/** The instants of which a volume has copies, the newest first: its own, then those that it has from the volume before it. */
 export function instantsOf(volume: PersistentVolume): readonly Instant[] {
-  const rounds = [...Map.groupBy(copiesOf(volume), ({ round }) => round)].sort(([a], [b]) => b - a)
-  return rounds.flatMap(([, copies]) => {
+  const own = ownCopiesOf(volume).toSorted((a, b) => b.round - a.round)
+  return [...Map.groupBy([...own, ...sourcesOf(volume)], instantOf).values()].flatMap((copies) => {
     const [first] = copies
     if (first === undefined) return []
     return [{ id: first.id, at: first.at, bytes: first.bytes, volume: volume.metadata.name ?? '', copies, isDamaged: first.damage !== undefined }]
@@ -50,7 +53,7 @@ export function claimInstants(claim: PersistentVolumeClaim, volumes: readonly Pe
   const bound = volumes.filter(({ metadata, spec }) => metadata.name === claim.spec?.volumeName && spec?.claimRef?.uid === claim.metadata.uid)
   const all = [...bound, ...setAsideOf(claim, volumes)].flatMap(instantsOf)
   // A volume that has just come back still names the copies that it was filled from.
-  return all.filter((instant, index) => all.findIndex(({ id }) => id === instant.id) === index)
+  return all.filter((instant, index) => all.findIndex(({ copies }) => copies.some(({ id }) => instant.copies.some((copy) => copy.id === id))) === index)
 }
 
 /** What `newest`, the id of a copy or the name of a volume means for this claim; undefined if nothing. */

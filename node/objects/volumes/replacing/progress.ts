@@ -2,9 +2,13 @@
 // change the claim can write it too, so it holds nothing that a request could not say as well. Pure.
 import { stringIn, stringsIn } from '../../access.ts'
 import type { PersistentVolumeClaim } from '../../generated/core-v1.ts'
+import { timeMs } from '../../times.ts'
 import { replaceProgress } from './annotations.ts'
 import { readNote, writeNote } from './notes.ts'
 import { type Request, requestOf } from './request.ts'
+
+/** After an attempt that failed, neither a drain nor a lost peer begins the next for so long. */
+const restMs = 60_000
 
 export interface Progress {
   readonly state: 'running' | 'done' | 'failed'
@@ -56,3 +60,9 @@ export function runningOf(claim: PersistentVolumeClaim): Progress | undefined {
 
 /** The name of the volume that an attempt makes. */
 export const successorName = (claim: PersistentVolumeClaim, { attempt }: Progress): string => `pvc-${claim.metadata.uid}-${attempt}`
+
+/** Whether the claim's last attempt failed a moment ago. */
+export function isResting(claim: PersistentVolumeClaim, nowMs: number): boolean {
+  const progress = progressOf(claim)
+  return progress?.state === 'failed' && Math.abs(nowMs - (timeMs(progress.at) ?? 0)) < restMs
+}

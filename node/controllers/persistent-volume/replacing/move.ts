@@ -1,0 +1,84 @@
+// Moving a volume off a peer that lives, in two passes: the new volume is filled from a copy that is taken while the Pods run, and gets
+// what has changed from a last one, which is asked for only when they have stopped. Pure.
+import type { PersistentVolume } from '../../../objects/generated/core-v1.ts'
+import { answersTo, failureAt, fillingFrom, sourcesOf } from '../../../objects/volumes/copies/copies.ts'
+import { type CopyRequest, requesting, requestsOf } from '../../../objects/volumes/copies/requests.ts'
+import { homeOf } from '../../../objects/volumes/matching.ts'
+import { replacedBy } from '../../../objects/volumes/replacing/annotations.ts'
+import { instantsOf } from '../../../objects/volumes/replacing/choices.ts'
+import { fillingOf } from '../../../objects/volumes/replacing/filling.ts'
+import { runningOf } from '../../../objects/volumes/replacing/progress.ts'
+import { creating, failing, stopping, successorOf, switching, waiting } from './steps.ts'
+import type { Attempt, ReplacingPlan, Sibling } from './types.ts'
+
+/** Who asks for the copies of a move. */
+export const mover = 'move'
+/** A move ends when its copy has failed so often in a row. */
+const copyTriesMost = 3
+/** So many copies of the old volume are handed on, the newest. */
+const inheritedMost = 100
+const siblingLookMs = 1000
+
+/** The request of a move that stands on the volume. */
+export const moveRequestOf = (volume: PersistentVolume): CopyRequest | undefined => requestsOf(volume).find(({ by }) => by === mover)
+
+/** The next step of an attempt that has its place. */
+export function planMove(attempt: Attempt): ReplacingPlan {
+  const { volume, progress } = attempt
+  const successor = successorOf(attempt)
+  if (successor === undefined) return creating(attempt, [])
+  const asked = moveRequestOf(volume)
+  if (asked?.id.startsWith(`${progress.attempt}-`) !== true) return asking(attempt, 'first')
+  const isLast = asked.id.startsWith(`${progress.attempt}-last-`) && volume.metadata.annotations?.[replacedBy] === successor.metadata.name
+  const pass = planPass(attempt, successor, asked, isLast ? 'last pass' : 'first pass')
+  if (pass !== undefined) return pass
+  const done = `The volume has moved from ${progress.from} to ${progress.place}, with all its data.`
+  if (isLast) return inheriting(attempt, successor) ?? switching(attempt, successor, done)
+  return planSiblings(attempt) ?? stopping(attempt, successor) ?? { ...asking(attempt, 'last'), needsStandstill: true }
+}
+
+/** The volume's version makes the id one that no earlier copy answers. */
+function asking({ volume, progress }: Attempt, pass: 'first' | 'last'): ReplacingPlan {
+  const id = `${progress.attempt}-${pass}-${volume.metadata.resourceVersion}`
+  return { step: { kind: 'volume', volume, annotations: requesting({ by: mover, id, to: progress.place, keep: 2 }) } }
+}
+
+/** Undefined once the new volume holds the copy that answers the request. */
+function planPass(attempt: Attempt, successor: PersistentVolume, asked: CopyRequest, pass: string): ReplacingPlan | undefined {
+  const { volume, progress: { from, place } } = attempt
+  const copy = answersTo(volume, asked).find(({ holder }) => holder === place)
+  if (copy === undefined) {
+    const failure = failureAt(volume, place)
+    if (failure !== undefined && failure.tries >= copyTriesMost) return failing(attempt, `${place} gets no copy of it (${failure.reason}).`)
+    return waiting(attempt, `${pass}: ${from} sends the data to ${place}`)
+  }
+  if (sourcesOf(successor)[0]?.id !== copy.id) return { step: { kind: 'volume', volume: successor, annotations: fillingFrom([copy]) } }
+  const filling = fillingOf(successor)
+  if (filling?.state === 'filled') return filling.copy.id === copy.id ? undefined : failing(attempt, `${place} cannot unpack its last copy.`)
+  if (filling?.state === 'failed') return failing(attempt, `${place} cannot unpack it (${filling.message}).`)
+  return waiting(attempt, `${pass}: ${place} ${filling?.message ?? 'begins to unpack the data'}`)
+}
+
+/** The new volume names the copies of the old one behind its own source, so they outlive the old one. Undefined once it does. */
+function inheriting({ volume, progress }: Attempt, successor: PersistentVolume): ReplacingPlan | undefined {
+  const sources = sourcesOf(successor)
+  const elsewhere = instantsOf(volume).flatMap(({ copies }) => copies).filter(({ holder }) => holder !== progress.place)
+  if (sources.length > 1 || elsewhere.length === 0) return undefined
+  return { step: { kind: 'volume', volume: successor, annotations: fillingFrom([...sources, ...elsewhere.slice(0, inheritedMost)]) } }
+}
+
+/** A Pod needs all its volumes on one peer: it is stopped only when the others are ready to go too. */
+function planSiblings(attempt: Attempt): ReplacingPlan | undefined {
+  const { siblings, progress } = attempt
+  const behind = siblings.filter(({ volume }) => homeOf(volume) === progress.from)
+  const staying = behind.find(({ claim }) => runningOf(claim) === undefined)
+  if (staying !== undefined) return failing(attempt, `its Pod also uses the claim ${staying.claim.metadata.name}, which does not move.`)
+  const late = behind.find((sibling) => !hasFirstPass(sibling))
+  return late === undefined ? undefined : { ...waiting(attempt, `waiting for the claim ${late.claim.metadata.name} of the same Pod`), againAfterMs: siblingLookMs }
+}
+
+function hasFirstPass(sibling: Sibling): boolean {
+  const successor = successorOf(sibling)
+  if (successor === undefined) return false
+  return sibling.volume.metadata.annotations?.[replacedBy] === successor.metadata.name || fillingOf(successor)?.state === 'filled'
+}

@@ -1,0 +1,78 @@
+// What a claim's request for another volume needs next. Pure; one write at a time, and all that is known stands in the objects, so the
+// controller may die between any two. Until one last write the claim has its old volume: an attempt that fails has changed nothing.
+// Shoal's own: in Kubernetes a claim keeps its volume for ever.
+import { timestamp } from '../../../base/clock.ts'
+import { keyOf } from '../../../client/object-cache.ts'
+import { isUnreachable } from '../../../objects/pods/tolerations.ts'
+import { isOwnVolume } from '../../../objects/volumes/classes.ts'
+import { copiesOf, isToBeFilled } from '../../../objects/volumes/copies/copies.ts'
+import { copiesLevel } from '../../../objects/volumes/copies/settings.ts'
+import { homeOf } from '../../../objects/volumes/matching.ts'
+import { replacedBy, replaces, setAside } from '../../../objects/volumes/replacing/annotations.ts'
+import { type Choice, choiceOf } from '../../../objects/volumes/replacing/choices.ts'
+import { type Progress, progressAnnotation, progressOf, requestText, runningOf } from '../../../objects/volumes/replacing/progress.ts'
+import { current, type Request, requestOf } from '../../../objects/volumes/replacing/request.ts'
+import { goneHome } from '../loss.ts'
+import { planMove } from './move.ts'
+import { noChoice, planRecovery } from './recovery.ts'
+import { failing, successorOf } from './steps.ts'
+import type { Attempt, ReplacingPlan, ReplacingView } from './types.ts'
+
+/** The next write for the claim's request; undefined if it has none. */
+export function planReplacing(view: ReplacingView): ReplacingPlan | undefined {
+  const { claim, volume, nowMs } = view
+  const request = requestOf(claim)
+  if (request === undefined) {
+    const left = progressOf(claim)
+    if (left?.state !== 'running') return undefined
+    const annotations = progressAnnotation({ ...left, state: 'failed', message: 'The request was withdrawn.', at: timestamp(nowMs) })
+    return { step: { kind: 'claim', annotations } }
+  }
+  const progress = runningOf(claim)
+  // What an earlier attempt has left on the volume is taken away first (volume-plan.ts).
+  if (progress === undefined) return [replacedBy, replaces, setAside].some((mark) => volume.metadata.annotations?.[mark] !== undefined) ? {} : takingUp(view, request)
+  const attempt = { ...view, request, progress }
+  const obstacle = obstacleOf(attempt)
+  if (obstacle !== undefined) return failing(attempt, obstacle)
+  if (progress.place === '') return {}
+  return request.source === current ? planMove(attempt) : planRecovery(attempt)
+}
+
+/** Begins an attempt, and tells the scheduler which peers are good for it. */
+function takingUp(view: ReplacingView, request: Request): ReplacingPlan {
+  const { claim, volume, meant, nowMs } = view
+  const choice = request.source === current ? undefined : choiceOf(claim, meant, request.source)
+  const from = homeOf(volume) ?? ''
+  const progress: Progress = {
+    state: 'running', message: 'waiting for the scheduler to choose a peer', at: timestamp(nowMs), request: requestText(request),
+    attempt: claim.metadata.resourceVersion ?? '0', from, place: '', noPlace: '',
+    only: (choice?.kind === 'set aside' ? homeOf(choice.volume) : request.peer) ?? '',
+    preferred: [...new Set([from, ...holdersFor(view, choice)])],
+  }
+  const attempt = { ...view, request, progress }
+  const obstacle = obstacleOf(attempt) ?? (request.source !== current && choice === undefined ? noChoice(view, request.source) : undefined)
+  return obstacle === undefined ? { step: { kind: 'claim', annotations: progressAnnotation(progress) } } : failing(attempt, obstacle)
+}
+
+/** On a holder the data is there already. */
+function holdersFor({ volume }: ReplacingView, choice: Choice | undefined): readonly string[] {
+  return (choice?.kind === 'copy' ? choice.instant.copies : copiesOf(volume)).map(({ holder }) => holder)
+}
+
+/** What ends an attempt, at whichever step it is. */
+function obstacleOf(attempt: Attempt): string | undefined {
+  const { claim, volume, nodes, request, progress } = attempt
+  const { from, place, noPlace } = progress
+  const isGone = goneHome(volume, nodes) !== undefined
+  const node = (name: string) => nodes.find(({ metadata }) => metadata.name === name)
+  if (attempt.featureLevel < copiesLevel) return 'not all peers run a Shoal that can do that. See: shoal upgrade'
+  if (!isOwnVolume(volume)) return 'Shoal has not made it, and has no copies of it.'
+  if (request.source === current && isGone) return `that peer is gone. To go on from a copy: shoal volume recover ${keyOf(claim)}`
+  if (request.source === current && isToBeFilled(volume)) return 'it is still being filled.'
+  if (successorOf(attempt)?.metadata.deletionTimestamp !== undefined) return 'the new volume was deleted.'
+  if (request.because === 'peer-loss' && !isGone) return `${from} is back.`
+  if (request.because === 'drain' && node(from)?.spec?.unschedulable !== true) return 'the drain has ended.'
+  if (noPlace !== '') return `no peer can take it and its Pods: ${noPlace}`
+  const target = node(place)
+  return place !== '' && (target === undefined || isUnreachable(target)) ? `${place}, which was to get it, is gone.` : undefined
+}

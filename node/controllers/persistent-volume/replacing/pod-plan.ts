@@ -1,0 +1,19 @@
+// What a replacement leaves to do about a Pod. Pure.
+import type { PersistentVolumeClaim, Pod } from '../../../objects/generated/core-v1.ts'
+import { moveFinalizer } from '../../../objects/volumes/replacing/annotations.ts'
+import { progressOf } from '../../../objects/volumes/replacing/progress.ts'
+import { requestOf } from '../../../objects/volumes/replacing/request.ts'
+
+/** `release`: no move is left that its drain waits for. `end`: it was sent to the peer of a volume that its claim has no more, and would wait for ever. */
+export function planPod(pod: Pod, claims: readonly PersistentVolumeClaim[]): 'release' | 'end' | undefined {
+  const { finalizers = [], creationTimestamp = '', deletionTimestamp } = pod.metadata
+  if (finalizers.includes(moveFinalizer) && claims.every((claim) => requestOf(claim) === undefined)) return 'release'
+  if (deletionTimestamp !== undefined || (pod.status?.phase ?? 'Pending') !== 'Pending') return undefined
+  const isAstray = (claim: PersistentVolumeClaim): boolean => {
+    const progress = progressOf(claim)
+    if (progress?.state !== 'done' || progress.from === progress.place) return false
+    // One that came later names that peer itself, and so would the next.
+    return pod.spec?.nodeName === progress.from && creationTimestamp <= progress.at
+  }
+  return claims.some(isAstray) ? 'end' : undefined
+}

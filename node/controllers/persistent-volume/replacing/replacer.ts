@@ -1,0 +1,166 @@
+// The part of the volume controller that gives claims other volumes: it gathers what the plans of this folder see, and takes their steps.
+// Every write names the version that was seen, and what stops a Pod's data or deletes a volume is asked of the API first.
+import { required } from '../../../../protocol/base/assert.ts'
+import type { WorkResult } from '../../../base/work-queue.ts'
+import { ifNotFound } from '../../../client/errors.ts'
+import { type EventRecorder, referenceTo } from '../../../client/event-recorder.ts'
+import type { Informer } from '../../../client/informer.ts'
+import { keyOf } from '../../../client/object-cache.ts'
+import { persistentVolumeClaims as claimType, pods as podType } from '../../../client/resource-types.ts'
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../objects/generated/core-v1.ts'
+import type { StorageClass } from '../../../objects/generated/storage-v1.ts'
+import { isUnreachable } from '../../../objects/pods/tolerations.ts'
+import { abandonVolume } from '../../../objects/volumes/annotations.ts'
+import { claimKeysOf, lastingClaimKeysOf } from '../../../objects/volumes/claims.ts'
+import { isOwnVolume } from '../../../objects/volumes/classes.ts'
+import { copiesLevel, type CopySettings, copySettingsOf } from '../../../objects/volumes/copies/settings.ts'
+import { classNameOf, isBound } from '../../../objects/volumes/matching.ts'
+import { moveFinalizer } from '../../../objects/volumes/replacing/annotations.ts'
+import { type ControllerDeps, settled } from '../../controller.ts'
+import { setFinalizers } from '../../finalizers.ts'
+import { takeoverPollMs } from '../../limits.ts'
+import { deleteObject } from '../../writing.ts'
+import { type ActDeps, createVolume, patchClaim, patchVolume } from '../act.ts'
+import { goneHome } from '../loss.ts'
+import { type AutomaticView, planAutomatic, whyNotAutomatic } from './automatic.ts'
+import { planReplacing } from './plan.ts'
+import { planPod } from './pod-plan.ts'
+import { mayRun } from './steps.ts'
+import type { ReplacingStep, Sibling } from './types.ts'
+import { planLeftVolume } from './volume-plan.ts'
+
+export interface ReplacerDeps extends ActDeps, Pick<ControllerDeps, 'clock' | 'takeover'> {
+  readonly featureLevel?: (() => number) | undefined
+  readonly pods: Informer<Pod>
+  readonly nodes: Informer<Node>
+  readonly classes: Informer<StorageClass>
+  readonly events: EventRecorder
+  /** The volumes that name a claim, and the Pods that use it, by its key. */
+  readonly meantFor: (key: string) => readonly PersistentVolume[]
+  readonly usersOf: (key: string) => readonly Pod[]
+}
+
+export class Replacer {
+  readonly #deps: ReplacerDeps
+  /** Since when each peer is seen gone, by the boot-time clock. */
+  readonly #goneSinceMs = new Map<string, number>()
+
+  constructor(deps: ReplacerDeps) {
+    this.#deps = deps
+  }
+
+  /** A Node has come or gone. */
+  nodeChanged(node: Node): void {
+    const { name = '' } = node.metadata
+    if (isUnreachable(node)) this.#goneForMs(name)
+    else this.#goneSinceMs.delete(name)
+  }
+
+  /** Takes the claim's next step; undefined if there is no request and none to come. */
+  async claim(claim: PersistentVolumeClaim): Promise<WorkResult | undefined> {
+    const view = this.#viewOf(claim)
+    const isAbandoned = claim.metadata.annotations?.[abandonVolume] === claim.spec?.volumeName
+    if (view === undefined || isAbandoned) return undefined
+    const plan = planReplacing(view) ?? planAutomatic(view)
+    if (plan === undefined) return undefined
+    if (plan.needsStandstill === true && !await this.#standsStill(view)) return { againAfterMs: takeoverPollMs }
+    if (plan.step !== undefined) await this.#take(plan.step, claim)
+    if (plan.tell !== undefined) this.#deps.events.event(referenceTo(claimType, claim), plan.tell.type, plan.tell.reason, plan.tell.message)
+    return plan.againAfterMs === undefined ? settled : { againAfterMs: plan.againAfterMs }
+  }
+
+  /** Why the claim does not come back by itself, see `whyNotAutomatic`. */
+  whyNotAutomatic(claim: PersistentVolumeClaim | undefined): string | undefined {
+    const view = claim === undefined ? undefined : this.#viewOf(claim)
+    return view === undefined ? '' : whyNotAutomatic(view)
+  }
+
+  /** Takes the volume's next step; false if it has none that is about a replacement. */
+  async volume(volume: PersistentVolume, known: PersistentVolumeClaim | undefined): Promise<boolean> {
+    const nowMs = this.#deps.clock.wallMs()
+    const wantsCopies = known !== undefined && this.#settingsOf(known) !== undefined
+    const supposed = planLeftVolume({ volume, claim: known, wantsCopies, nowMs })
+    if (supposed?.step === undefined) return supposed !== undefined
+    // Our copy of the claims may be older than that of the volumes.
+    const { name = '', namespace } = volume.spec?.claimRef ?? {}
+    const claim = await this.#deps.client.resource(claimType).get(name, namespace).catch(ifNotFound(undefined))
+    const step = planLeftVolume({ volume, claim, wantsCopies, nowMs })?.step
+    if (step !== undefined) await this.#take(step, claim)
+    return true
+  }
+
+  /** Takes the Pod's next step, if it has one. */
+  async pod(pod: Pod): Promise<void> {
+    const { client, claims, pods } = this.#deps
+    const step = planPod(pod, claimKeysOf(pod).flatMap((key) => claims.cache.get(key) ?? []))
+    if (step === 'end') await deleteObject(client, pods, pod)
+    if (step === 'release') await setFinalizers(client, pods, pod, (pod.metadata.finalizers ?? []).filter((one) => one !== moveFinalizer))
+  }
+
+  #settingsOf(claim: PersistentVolumeClaim): CopySettings | undefined {
+    return copySettingsOf(claim, this.#deps.classes.cache.get(classNameOf(claim)))
+  }
+
+  #goneForMs(peer: string): number {
+    const nowMs = this.#deps.clock.bootMs()
+    const sinceMs = this.#goneSinceMs.get(peer) ?? nowMs
+    this.#goneSinceMs.set(peer, sinceMs)
+    return nowMs - sinceMs
+  }
+
+  #bound(claim: PersistentVolumeClaim | undefined): Sibling | undefined {
+    if (claim === undefined || !isBound(claim) || claim.metadata.deletionTimestamp !== undefined) return undefined
+    const meant = this.#deps.meantFor(keyOf(claim)).filter(({ spec }) => spec?.claimRef?.uid === claim.metadata.uid)
+    const volume = meant.find(({ metadata }) => metadata.name === claim.spec?.volumeName)
+    return volume === undefined ? undefined : { claim, volume, meant }
+  }
+
+  #viewOf(claim: PersistentVolumeClaim): AutomaticView | undefined {
+    const { claims, nodes, usersOf, clock, featureLevel } = this.#deps
+    const bound = this.#bound(claim)
+    if (bound === undefined) return undefined
+    const users = usersOf(keyOf(claim))
+    const others = new Set(users.flatMap(lastingClaimKeysOf).filter((key) => key !== keyOf(claim)))
+    return {
+      ...bound,
+      users,
+      siblings: [...others].flatMap((key) => this.#bound(claims.cache.get(key)) ?? []).filter(({ volume }) => isOwnVolume(volume)),
+      nodes: nodes.cache.list(),
+      nowMs: clock.wallMs(),
+      featureLevel: featureLevel?.() ?? copiesLevel,
+      afterMs: (one) => this.#settingsOf(one)?.comeBackAfterMs,
+      goneForMs: (peer) => this.#goneForMs(peer),
+    }
+  }
+
+  /** A Pod that is bound after this finds the volume closed. One that was deleted by force may run until the lease of its peer is over. */
+  async #standsStill({ claim, volume, nodes }: AutomaticView): Promise<boolean> {
+    const { client, takeover } = this.#deps
+    const { items } = await client.resource(podType).list({ namespace: claim.metadata.namespace })
+    if (items.some((pod) => mayRun(pod) && claimKeysOf(pod).includes(keyOf(claim)))) return false
+    const gone = goneHome(volume, nodes)
+    return gone === undefined || takeover.nodeIsOver(gone)
+  }
+
+  async #take(step: ReplacingStep, claim: PersistentVolumeClaim | undefined): Promise<void> {
+    const deps = this.#deps
+    switch (step.kind) {
+      case 'claim': {
+        const spec = step.volumeName === undefined ? {} : { spec: { volumeName: step.volumeName } }
+        return patchClaim(deps, required(claim, 'the claim of the step'), { metadata: { annotations: step.annotations }, ...spec })
+      }
+      case 'volume': {
+        const spec = step.claimUid === undefined ? {} : { spec: { claimRef: { uid: step.claimUid } } }
+        return patchVolume(deps, step.volume, { metadata: { annotations: step.annotations }, ...spec })
+      }
+      case 'create': return createVolume(deps, step.volume)
+      case 'discard': {
+        if (step.volume.spec?.persistentVolumeReclaimPolicy !== 'Delete') return patchVolume(deps, step.volume, { spec: { persistentVolumeReclaimPolicy: 'Delete' } })
+        await deleteObject(deps.client, deps.volumes, step.volume, { resourceVersion: step.volume.metadata.resourceVersion })
+        return
+      }
+      case 'hold': return setFinalizers(deps.client, deps.pods, step.pod, [...step.pod.metadata.finalizers ?? [], moveFinalizer])
+      case 'end': await deleteObject(deps.client, deps.pods, step.pod)
+    }
+  }
+}

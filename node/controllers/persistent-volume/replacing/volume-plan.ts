@@ -1,0 +1,81 @@
+// What the volumes of a replacement need once it has ended, either way: the one that the claim has is opened to Pods, the one that it had is
+// set aside or, after a move, deleted, and one that it never got is deleted. Pure; one write at a time.
+import { timestamp } from '../../../base/clock.ts'
+import type { PersistentVolume, PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
+import { timeMs } from '../../../objects/times.ts'
+import { claimToRemake } from '../../../objects/volumes/annotations.ts'
+import { copiesOf, type Copy, fillAnnotation, fillingFrom, ownCopiesOf, sourcesOf } from '../../../objects/volumes/copies/copies.ts'
+import { requestAnnotation } from '../../../objects/volumes/copies/requests.ts'
+import { homeOf } from '../../../objects/volumes/matching.ts'
+import { filling, isSetAside, moving, previousVolume, replacedBy, replaces, setAside } from '../../../objects/volumes/replacing/annotations.ts'
+import { instantOf } from '../../../objects/volumes/replacing/choices.ts'
+import { fillingOf } from '../../../objects/volumes/replacing/filling.ts'
+import { runningOf, successorName } from '../../../objects/volumes/replacing/progress.ts'
+import type { AnnotationPatch } from '../../../objects/volumes/replacing/request.ts'
+import { copiedAt } from '../../../objects/volumes/snapshots.ts'
+import { mover, moveRequestOf } from './move.ts'
+import type { ReplacingPlan } from './types.ts'
+
+export interface LeftVolumeView {
+  readonly volume: PersistentVolume
+  /** The claim of the name that the volume names. */
+  readonly claim: PersistentVolumeClaim | undefined
+  readonly wantsCopies: boolean
+  readonly nowMs: number
+}
+
+/** For so long a volume with copies can still go back to those of the volume before it. */
+const sourcesKeptMs = 7 * 86_400_000
+
+/** What an attempt writes on the volume that the claim has. */
+const noMarks: AnnotationPatch = { [replacedBy]: null, [moving]: null, [requestAnnotation(mover)]: null }
+
+/** The next write; undefined for a volume that has nothing to do with a replacement, or no longer. */
+export function planLeftVolume(view: LeftVolumeView): ReplacingPlan | undefined {
+  const { volume, claim: named, nowMs } = view
+  const { name, annotations = {}, deletionTimestamp } = volume.metadata
+  const claim = named?.metadata.uid === volume.spec?.claimRef?.uid ? named : undefined
+  if (claim !== undefined && claim.spec?.volumeName === name) return planOwned(view, claim)
+  if (deletionTimestamp !== undefined || isSetAside(volume)) return undefined
+  if (annotations[replaces] !== undefined) {
+    const progress = claim === undefined ? undefined : runningOf(claim)
+    return claim !== undefined && progress !== undefined && successorName(claim, progress) === name ? {} : { step: { kind: 'discard', volume } }
+  }
+  const isMoved = annotations[moving] !== undefined && claim !== undefined && claim.spec?.volumeName === annotations[replacedBy]
+  if (isMoved) return { step: { kind: 'discard', volume } }
+  const aside = { ...noMarks, [setAside]: timestamp(nowMs) }
+  const isReplaced = annotations[replacedBy] !== undefined && annotations[moving] === undefined
+  if (isReplaced || claim?.metadata.annotations?.[previousVolume] === name) return { step: { kind: 'volume', volume, annotations: aside } }
+  // The claim was made anew, empty. Its copies stay within its reach.
+  const isAbandoned = annotations[claimToRemake] !== undefined && named !== undefined && claim === undefined && copiesOf(volume).length > 0
+  return isAbandoned ? { step: { kind: 'volume', volume, annotations: { ...aside, [claimToRemake]: null }, claimUid: named.metadata.uid } } : undefined
+}
+
+function planOwned(view: LeftVolumeView, claim: PersistentVolumeClaim): ReplacingPlan | undefined {
+  const { volume, nowMs } = view
+  const { annotations = {} } = volume.metadata
+  const writing = (changes: AnnotationPatch): ReplacingPlan => ({ step: { kind: 'volume', volume, annotations: changes } })
+  if (isSetAside(volume)) return writing({ [setAside]: null })
+  const answer = annotations[replaces] === undefined ? undefined : fillingOf(volume)
+  if (answer?.state === 'filled') {
+    return writing({ ...fillingFrom(usefulSources(volume, answer.copy)), [replaces]: null, [filling]: null, [copiedAt]: timestamp(nowMs) })
+  }
+  if (isDoneWithSources(view)) return writing({ [fillAnnotation]: null })
+  const isMarked = annotations[replacedBy] !== undefined || moveRequestOf(volume) !== undefined
+  return isMarked && runningOf(claim) === undefined ? writing(noMarks) : undefined
+}
+
+/** Neither newer ones, which could not be read, nor those that would be lost together with the volume. */
+function usefulSources(volume: PersistentVolume, used: Copy): readonly Copy[] {
+  const sources = sourcesOf(volume)
+  const first = sources.findIndex((copy) => instantOf(copy) === instantOf(used))
+  return sources.slice(first).filter(({ holder }) => holder !== homeOf(volume))
+}
+
+/** Copies stay on their holders for as long as a volume names them. */
+function isDoneWithSources({ volume, wantsCopies, nowMs }: LeftVolumeView): boolean {
+  const { annotations = {} } = volume.metadata
+  const filledMs = timeMs(annotations[copiedAt])
+  if (annotations[fillAnnotation] === undefined || filledMs === undefined) return false
+  return !wantsCopies || (ownCopiesOf(volume).length > 0 && Math.abs(nowMs - filledMs) > sourcesKeptMs)
+}
