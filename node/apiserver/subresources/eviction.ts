@@ -19,6 +19,7 @@ import { badRequest, failure, forbidden, internal, invalid } from '../status.ts'
 import { readWriteOptions } from '../verbs/write-options.ts'
 import type { WriteOptions } from '../verbs/write-options.ts'
 import { admitObject } from './admitting.ts'
+import { moveVolumesFirst } from './eviction-volumes.ts'
 import type { Subresource, SubresourceDeps, SubresourceTarget } from './types.ts'
 
 const evictionKind = { group: 'policy', version: 'v1', kind: 'Eviction', definition: 'io.k8s.api.policy.v1.Eviction', others: ['policy/v1beta1'] }
@@ -48,18 +49,22 @@ async function evict({ rest }: SubresourceDeps, call: Call, target: SubresourceT
   const stored = rest.storage.find(definition, namespace, name)
   const pod = stored === undefined ? undefined : rest.storage.decode(definition, stored)
   let resourceVersion = options.resourceVersion
+  let ofVolumes: readonly string[] = []
   if (stored !== undefined && pod !== undefined) {
     // Before the budget is asked: a permission that is not used is missing to others.
     checkPreconditions(definition, name, pod, stored, options)
+    if (!options.dryRun && isRunning(pod)) ofVolumes = await moveVolumesFirst(rest, call, pod, written)
     if (isWorking(pod)) await askBudget(rest, call, pod, namespace, { ...written, dryRun: options.dryRun })
     if (!options.dryRun) resourceVersion = await markDisrupted(rest, call, target, written, resourceVersion)
   }
   await deleteOne(rest, call, definition, namespace, name, { ...options, resourceVersion })
-  return { kind: 'value', code: 201, value: { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 }, warnings }
+  return { kind: 'value', code: 201, value: { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 }, warnings: [...warnings, ...ofVolumes] }
 }
 
+const isRunning = (pod: JsonObject): boolean => !['Succeeded', 'Failed'].includes(stringIn(pod, 'status', 'phase')) && !isTerminating(pod)
+
 /** What has ended, has not begun or is on its way out disturbs nobody when it goes. */
-const isWorking = (pod: JsonObject): boolean => !['Succeeded', 'Failed', 'Pending'].includes(stringIn(pod, 'status', 'phase')) && !isTerminating(pod)
+const isWorking = (pod: JsonObject): boolean => isRunning(pod) && stringIn(pod, 'status', 'phase') !== 'Pending'
 
 const isReady = (pod: JsonObject): boolean => objectsIn(pod, 'status', 'conditions').some((condition) => condition.type === 'Ready' && condition.status === 'True')
 
