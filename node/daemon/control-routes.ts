@@ -33,6 +33,7 @@ import { survivorRoutes } from './control/survivor-routes.ts'
 import { trustRoutes } from './control/trust-routes.ts'
 import { volumeContentRoutes } from './control/volume-content-routes.ts'
 import { claimsAt, volumeRoutes } from './control/volume-routes.ts'
+import { replacingRoutes } from './volumes/replacing-routes.ts'
 
 /** The parts of a member that the routes use. */
 export interface MemberParts {
@@ -90,6 +91,7 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
     ...survivorRoutes(peer, clock, parts.examineNetwork, parts.location),
     ...volumeRoutes(parts),
     ...volumeContentRoutes(parts),
+    ...replacingRoutes(parts),
     ...rotationRoutes(parts),
     ...backupRoutes(parts),
     'POST /images': ({ stream }) => spreadImage(parts, stream),

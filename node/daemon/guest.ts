@@ -15,7 +15,7 @@ import { doctorRoutes } from './control/survivor-routes.ts'
 import { alreadyMember, guestOnly } from './errors.ts'
 import { ApiPassage } from './guests/api-passage.ts'
 import { fullPeerHosts, fullPeers } from './guests/full-peers.ts'
-import { leaveAsGuest } from './guests/guest-leaving.ts'
+import { leaveAsGuest, moveOffGuest } from './guests/guest-leaving.ts'
 import { askStatus } from './guests/guest-status.ts'
 import type { NamedImages } from './images/keeper.ts'
 import { imagesIn } from './images/named.ts'
@@ -58,6 +58,11 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
     'GET /status': () => askStatus(peer, clock, statusOf({ store, peer, access, apiPort })),
     'POST /init': known,
     'POST /join': known,
+    'POST /volumes/move-off': async ({ body }) => {
+      const asked = await body()
+      if (fieldOf(asked, 'peer') !== undefined) throw guestOnly.make({ name, able: anyFullPeer(peer) })
+      return moveOffGuest(peer, fieldOf(asked, 'begins') === true)
+    },
     'POST /leave': async ({ body }) => {
       await leaveAsGuest({ peer, kubelet, clock }, fieldOf(await body(), 'force') === true)
       clock.after(farewellMs, farewell)

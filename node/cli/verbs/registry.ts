@@ -28,6 +28,7 @@ import { userVerbs } from './team/user.ts'
 import { tokenCreateVerb, tokenDeleteVerb, tokenListVerb } from './token.ts'
 import { undoVerb } from './undo.ts'
 import { upgradeVerb } from './upgrade.ts'
+import { replacingVerbs } from './replacing/verbs.ts'
 import { volumeBackupVerb, volumeRestoreVerb } from './volume-backup.ts'
 import { volumeAbandonVerb, volumeListVerb } from './volume.ts'
 import { acmeVerbs } from './web/acme.ts'
@@ -37,5 +38,5 @@ import { whyVerb } from './why.ts'
 export const verbs: readonly Verb[] = [
   upVerb, demoVerb, downVerb, addVerb, deployVerb, undeployVerb, installVerb, useProxyVerb, bundleVerb, upgradeVerb, initVerb, joinVerb, leaveVerb, peerRemoveVerb, peerTrustVerb, overlayVerb, doctorVerb, whyVerb, logsVerb, recoverVerb, keysRotateVerb, backupVerb, restoreVerb, diffVerb, undoVerb, tokenCreateVerb, tokenListVerb, tokenDeleteVerb, statusVerb, dashboardVerb, kubeconfigVerb,
   ...userVerbs, ...oidcVerbs, ...auditVerbs,
-  ...acmeVerbs, ingressVerb, volumeListVerb, volumeBackupVerb, volumeRestoreVerb, volumeAbandonVerb, imageLoadVerb, simVerb, benchVerb, completionVerb(() => verbs), machineVerb, daemonVerb, yardVerb, relayVerb, whereVerb, stateVerb, runtimeConfigVerb, pauseImageVerb, linkVerb,
+  ...acmeVerbs, ingressVerb, volumeListVerb, ...replacingVerbs, volumeBackupVerb, volumeRestoreVerb, volumeAbandonVerb, imageLoadVerb, simVerb, benchVerb, completionVerb(() => verbs), machineVerb, daemonVerb, yardVerb, relayVerb, whereVerb, stateVerb, runtimeConfigVerb, pauseImageVerb, linkVerb,
 ]

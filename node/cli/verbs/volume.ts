@@ -1,43 +1,47 @@
 // The verbs about volumes: which claims have their data where, and giving up a volume whose peer is gone for good, so that the
 // claim is made anew, empty, elsewhere. It shows what is lost and asks; the cluster's controllers do it.
-import type { VolumeSummary } from '../../base/control.ts'
+import type { ListedVolume, SetAsideSummary } from '../../objects/volumes/replacing/reports.ts'
 import { confirmed } from '../confirming.ts'
-import { badArgument, requestRefused } from '../errors.ts'
+import { requestRefused } from '../errors.ts'
 import { pollUntil } from '../polling.ts'
 import { table } from '../table.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
+import { checkClaim } from './replacing/following.ts'
+import { describeSetAside, peerWords } from './replacing/words.ts'
 
 const remakeWaitMs = 30_000
 const pollMs = 500
 
-const states: { readonly [state in VolumeSummary['peerState']]: string } = { alive: '', gone: ' (gone)', removed: ' (removed)', any: '' }
-
 /** The list in words. */
-export function describeVolumes(volumes: readonly VolumeSummary[]): readonly string[] {
+export function describeVolumes(volumes: readonly ListedVolume[]): readonly string[] {
   if (volumes.length === 0) return ['There are no claims.']
-  const rows = volumes.map((one) => [one.claim, one.phase, one.size, one.storageClass || '-', one.peer === '' ? '-' : `${one.peer}${states[one.peerState]}`, one.pods.map((pod) => pod.name).join(',') || '-', one.age])
+  const rows = volumes.map((one) => [one.claim, one.phase, one.size, one.storageClass || '-', one.peer === '' ? '-' : peerWords(one.peer, one.peerState), one.pods.map((pod) => pod.name).join(',') || '-', one.age])
   return table([['CLAIM', 'STATUS', 'SIZE', 'CLASS', 'PEER', 'USED BY', 'AGE'], ...rows])
 }
 
 /** What is lost when the volume is given up. */
-export function describeLoss(volume: VolumeSummary): readonly string[] {
+export function describeLoss(volume: ListedVolume): readonly string[] {
   const users = volume.pods.map((pod) => pod.name).join(', ')
+  const fate = volume.reclaimPolicy === 'Delete'
+    ? `Should ${volume.peer} come back, the folder of ${volume.volume} is deleted there.`
+    : `Should ${volume.peer} come back, the folder stays there, and ${volume.volume} as Released.`
+  const copied = `It has a copy that is ${volume.copyAge} old; to go on from that instead: shoal volume recover ${volume.claim}. Given up, it is set aside with its copies.`
   return [
-    `${volume.claim}: ${volume.size} of class ${volume.storageClass || '-'}, made ${volume.age} ago, on the peer ${volume.peer}${states[volume.peerState]}; used by ${users || 'no Pod'}.`,
+    `${volume.claim}: ${volume.size} of class ${volume.storageClass || '-'}, made ${volume.age} ago, on the peer ${peerWords(volume.peer, volume.peerState)}; used by ${users || 'no Pod'}.`,
     `Given up, everything that was written to it is lost to its Pods: the claim is made anew, empty, on another peer.`,
-    volume.reclaimPolicy === 'Delete'
-      ? `Should ${volume.peer} come back, the folder of ${volume.volume} is deleted there.`
-      : `Should ${volume.peer} come back, the folder stays there, and ${volume.volume} as Released.`,
+    volume.copyAge === undefined ? fate : copied,
   ]
 }
 
-async function volumesOf(context: CliContext, flags: Flags): Promise<readonly VolumeSummary[]> {
-  return (await askDaemon<{ readonly volumes: readonly VolumeSummary[] }>(context, flags, { path: '/volumes' })).volumes
-}
+/** A daemon of an earlier version sets nothing aside. */
+const listOf = (context: CliContext, flags: Flags) =>
+  askDaemon<{ readonly volumes: readonly ListedVolume[]; readonly setAside?: readonly SetAsideSummary[] }>(context, flags, { path: '/volumes' })
+
+const volumesOf = async (context: CliContext, flags: Flags): Promise<readonly ListedVolume[]> => (await listOf(context, flags)).volumes
 
 /** Waits until the claim is another one; answers whether it is. */
-function remade(context: CliContext, flags: Flags, before: VolumeSummary): Promise<boolean> {
+function remade(context: CliContext, flags: Flags, before: ListedVolume): Promise<boolean> {
   return pollUntil(async () => {
     const now = (await volumesOf(context, flags)).find((one) => one.claim === before.claim)
     return now !== undefined && now.uid !== before.uid
@@ -50,8 +54,8 @@ export const volumeListVerb: Verb = {
   flags: [['--json', 'as JSON'], ...targetFlags],
   examples: ['shoal volume list'],
   run: async (context, _args, flags) => {
-    const volumes = await volumesOf(context, flags)
-    for (const line of flags['json'] === true ? [JSON.stringify(volumes, null, 2)] : describeVolumes(volumes)) context.out(line)
+    const { volumes, setAside = [] } = await listOf(context, flags)
+    for (const line of flags['json'] === true ? [JSON.stringify(volumes, null, 2)] : [...describeVolumes(volumes), ...describeSetAside(setAside)]) context.out(line)
     return 0
   },
 }
@@ -62,7 +66,7 @@ export const volumeAbandonVerb: Verb = {
   flags: [['--yes', 'do not ask'], ['--force', 'though its peer is alive'], ...targetFlags],
   examples: ['shoal volume abandon default/data-counter-1'],
   run: async (context, [claim = ''], flags) => {
-    if (!/^[^/]+\/[^/]+$/.test(claim)) throw badArgument.make({ argument: claim, expected: '<namespace>/<claim>' })
+    checkClaim(claim)
     const volume = (await volumesOf(context, flags)).find((one) => one.claim === claim)
     // Whatever is wrong with it, the daemon says.
     if (volume !== undefined && volume.peer !== '' && (volume.peerState !== 'alive' || flags['force'] === true)) {

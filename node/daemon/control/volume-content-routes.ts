@@ -2,12 +2,14 @@
 // peer between the command and the one peer that has the data.
 import type { KubeletConnections } from '../../apiserver/kubelets/kubelet-connection.ts'
 import type { Client } from '../../client/client.ts'
-import { isNotFound } from '../../client/errors.ts'
+import { ifNotFound, isNotFound } from '../../client/errors.ts'
 import { persistentVolumeClaims as claimType, persistentVolumes as volumeType, pods as podType } from '../../client/resource-types.ts'
+import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { homeOf, isBound } from '../../objects/volumes/matching.ts'
+import { isSetAside } from '../../objects/volumes/replacing/annotations.ts'
 import { noOwnVolume, noSuchClaim, otherPeerFailed, volumeInUse } from '../errors.ts'
 import { volumeSendTimeoutMs } from '../limits.ts'
 import { callKubelet, readKubelet } from '../other-kubelets.ts'
@@ -18,13 +20,23 @@ export interface VolumeContentParts {
   readonly access: Pick<KubeletConnections, 'endpoint'>
 }
 
-/** Where the content of the claim's volume is: its peer, and the path there. Throws noSuchClaim, noOwnVolume or otherPeerFailed. */
-async function placeOf({ client, access }: VolumeContentParts, key: string) {
-  const [namespace = '', name = ''] = key.split('/')
+/** The volume of a claim, `namespace/name`, or the one of this name that is set aside. Throws noSuchClaim. */
+async function volumeOf(client: Client, key: string): Promise<PersistentVolume | undefined> {
+  const [namespace = '', name] = key.split('/')
+  if (name === undefined) {
+    const volume = key === '' ? undefined : await client.resource(volumeType).get(key).catch(ifNotFound(undefined))
+    if (volume === undefined || !isSetAside(volume)) throw noSuchClaim.make({ claim: key })
+    return volume
+  }
   const claim = await client.resource(claimType).get(name, namespace).catch((error: unknown) => {
     throw isNotFound(error) ? noSuchClaim.make({ claim: key }) : error
   })
-  const volume = isBound(claim) ? await client.resource(volumeType).get(claim.spec?.volumeName ?? '') : undefined
+  return isBound(claim) ? client.resource(volumeType).get(claim.spec?.volumeName ?? '') : undefined
+}
+
+/** Where the content of that volume is: its peer, and the path there. Throws noSuchClaim, noOwnVolume or otherPeerFailed. */
+async function placeOf({ client, access }: VolumeContentParts, key: string) {
+  const volume = await volumeOf(client, key)
   const peer = volume === undefined || !isOwnVolume(volume) ? undefined : homeOf(volume)
   if (volume === undefined || peer === undefined) throw noOwnVolume.make({ claim: key, isBound: volume !== undefined })
   const at = access.endpoint(peer)

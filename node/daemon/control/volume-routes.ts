@@ -10,7 +10,11 @@ import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { ageCell } from '../../objects/times.ts'
 import { abandonVolume } from '../../objects/volumes/annotations.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
+import { newestCopy } from '../../objects/volumes/copies/copies.ts'
 import { classNameOf, homeOf, isBound } from '../../objects/volumes/matching.ts'
+import { isSetAside, moving } from '../../objects/volumes/replacing/annotations.ts'
+import { ageWords, setAsideAt } from '../../objects/volumes/replacing/choices.ts'
+import type { ListedVolume, SetAsideSummary } from '../../objects/volumes/replacing/reports.ts'
 import { noLocalVolume, noSuchClaim, volumePeerLives } from '../errors.ts'
 import { type ControlRoutes } from './control-server.ts'
 import { fieldOf } from '../../base/control.ts'
@@ -21,7 +25,7 @@ export interface VolumeParts {
 }
 
 /** The agreed word on a peer, not this peer's own impression. */
-function peerState(home: string | undefined, nodes: readonly Node[]): VolumeSummary['peerState'] {
+export function peerState(home: string | undefined, nodes: readonly Node[]): VolumeSummary['peerState'] {
   if (home === undefined) return 'any'
   const node = nodes.find((one) => one.metadata.name === home)
   if (node === undefined) return 'removed'
@@ -29,11 +33,13 @@ function peerState(home: string | undefined, nodes: readonly Node[]): VolumeSumm
 }
 
 /** One claim as the command shows it. Pure. */
-export function summaryOf(claim: PersistentVolumeClaim, volume: PersistentVolume | undefined, nodes: readonly Node[], pods: readonly Pod[], nowMs: number): VolumeSummary {
+export function summaryOf(claim: PersistentVolumeClaim, volume: PersistentVolume | undefined, nodes: readonly Node[], pods: readonly Pod[], nowMs: number): ListedVolume {
   const { name = '', namespace = '', uid = '', creationTimestamp } = claim.metadata
   const home = volume === undefined ? undefined : homeOf(volume)
   const key = `${namespace}/${name}`
+  const copy = volume === undefined ? undefined : newestCopy(volume)
   return {
+    ...(copy === undefined ? {} : { copyAge: ageWords(copy.at, nowMs) }),
     claim: key, uid, phase: claim.metadata.deletionTimestamp === undefined ? claim.status?.phase ?? 'Pending' : 'Terminating',
     volume: volume?.metadata.name ?? '', size: (volume?.spec?.capacity ?? claim.spec?.resources?.requests)?.['storage'] ?? '', storageClass: classNameOf(claim),
     reclaimPolicy: volume?.spec?.persistentVolumeReclaimPolicy ?? '', age: ageCell(creationTimestamp, nowMs),
@@ -42,18 +48,37 @@ export function summaryOf(claim: PersistentVolumeClaim, volume: PersistentVolume
   }
 }
 
-async function summaries({ client, clock }: VolumeParts): Promise<readonly VolumeSummary[]> {
+function setAsideSummaryOf(volume: PersistentVolume, nodes: readonly Node[], nowMs: number): SetAsideSummary {
+  const { namespace, name } = volume.spec?.claimRef ?? {}
+  const home = homeOf(volume)
+  return { volume: volume.metadata.name ?? '', claim: `${namespace}/${name}`, peer: home ?? '', peerState: peerState(home, nodes), age: ageWords(setAsideAt(volume), nowMs) }
+}
+
+async function summaries({ client, clock }: VolumeParts): Promise<{ readonly volumes: readonly ListedVolume[]; readonly setAside: readonly SetAsideSummary[] }> {
   const [claims, volumes, nodes, pods] = await Promise.all([
     client.resource(claimType).list(), client.resource(volumeType).list(), client.resource(nodeType).list(), client.resource(podType).list(),
   ])
   const byName = new Map(volumes.items.map((volume) => [volume.metadata.name, volume]))
-  return claims.items.map((claim) => summaryOf(claim, isBound(claim) ? byName.get(claim.spec?.volumeName) : undefined, nodes.items, pods.items, clock.wallMs()))
+  const aside = volumes.items.filter((volume) => isSetAside(volume) && volume.metadata.deletionTimestamp === undefined)
+  return {
+    volumes: claims.items.map((claim) => summaryOf(claim, isBound(claim) ? byName.get(claim.spec?.volumeName) : undefined, nodes.items, pods.items, clock.wallMs())),
+    setAside: aside.map((volume) => setAsideSummaryOf(volume, nodes.items, clock.wallMs())),
+  }
 }
 
 /** The claims, `namespace/name`, whose data lies on this Node alone, sorted; of a volume that no claim has, its own name. */
 export async function claimsAt(client: Client, node: string): Promise<readonly string[]> {
-  const volumes = (await client.resource(volumeType).list()).items.filter((volume) => homeOf(volume) === node && volume.metadata.deletionTimestamp === undefined)
-  return volumes.map(({ metadata, spec }) => (spec?.claimRef === undefined ? metadata.name ?? '' : `${spec.claimRef.namespace ?? ''}/${spec.claimRef.name ?? ''}`)).sort()
+  const [volumes, claims] = await Promise.all([client.resource(volumeType).list(), client.resource(claimType).list()])
+  const named = new Set(claims.items.map(({ spec }) => spec?.volumeName))
+  // What a move has left behind is deleted in a moment.
+  const isLeftOver = ({ metadata }: PersistentVolume): boolean => metadata.annotations?.[moving] !== undefined && !named.has(metadata.name)
+  const here = volumes.items.filter((volume) => homeOf(volume) === node && volume.metadata.deletionTimestamp === undefined && !isLeftOver(volume))
+  const nameOf = (volume: PersistentVolume): string => {
+    const reference = volume.spec?.claimRef
+    if (isSetAside(volume)) return `${volume.metadata.name} (set aside)`
+    return reference === undefined ? volume.metadata.name ?? '' : `${reference.namespace ?? ''}/${reference.name ?? ''}`
+  }
+  return here.map(nameOf).sort()
 }
 
 /** Notes on the claim that its volume is given up. Throws noSuchClaim, noLocalVolume or volumePeerLives. */
@@ -75,7 +100,7 @@ async function abandon({ client, clock }: VolumeParts, key: string, isForced: bo
 /** Routes about volumes. */
 export function volumeRoutes(parts: VolumeParts): ControlRoutes {
   return {
-    'GET /volumes': async () => ({ volumes: await summaries(parts) }),
+    'GET /volumes': () => summaries(parts),
     'POST /volumes/abandon': async ({ body }) => {
       const asked = await body()
       await abandon(parts, String(fieldOf(asked, 'claim') ?? ''), fieldOf(asked, 'force') === true)

@@ -4,6 +4,7 @@ import type { PeerId } from '../../../protocol/base/ids.ts'
 import { type Clock, delay } from '../../base/clock.ts'
 import type { Client } from '../../client/client.ts'
 import type { Kubelet } from '../../kubelet/types.ts'
+import type { MovesReport } from '../../objects/volumes/replacing/reports.ts'
 import { peerUnknown } from '../../peer/errors.ts'
 import { type RemovalDeps, removePeer } from '../../peer/joining/removal.ts'
 import type { Peer } from '../../peer/peer.ts'
@@ -12,6 +13,7 @@ import { claimsAt } from '../control/volume-routes.ts'
 import { noFullPeer, peerHoldsVolumes } from '../errors.ts'
 import { closeNode, endRest, forgetNode, hasLeavingPods, isClosed } from '../leaving.ts'
 import { drainPollMs, drainTimeoutMs, forgottenWithinMs } from '../limits.ts'
+import { moveOff } from '../volumes/moving-off.ts'
 
 /** What the guest asks: that its Pods move away, and when they have, that it is forgotten. */
 interface Question {
@@ -28,6 +30,7 @@ interface Answer {
 }
 
 const topic = 'guest-leaves'
+const movesTopic = 'guest-moves-volumes'
 const done: Answer = { claims: [], busy: false }
 
 /** What a full peer does for guests that leave: the answer to a question, undefined when it is about something else. */
@@ -48,8 +51,12 @@ export function guestFarewells(client: Client, manage: RemovalDeps): (from: Peer
   }
   return async (from, frame) => {
     const question = parseObject(frame)
-    if (question?.['what'] !== topic) return undefined
+    if (question?.['what'] !== topic && question?.['what'] !== movesTopic) return undefined
     const asker = readPeers(manage.store).find(({ peer }) => peer === from)
+    if (question['what'] === movesTopic) {
+      const moves = asker?.role === 'guest' ? await moveOff({ client, store: manage.store }, asker.name, question['begins'] === true) : {}
+      return Buffer.from(JSON.stringify(moves))
+    }
     // Who is in the table no more has left.
     const answer = asker?.role === 'guest' ? await take(asker.name, { step: question['step'] === 'forget' ? 'forget' : 'drain', force: question['force'] === true }) : done
     return Buffer.from(JSON.stringify(answer))
@@ -60,6 +67,14 @@ export interface LeavingGuest {
   readonly peer: Pick<Peer, 'askFullPeer' | 'removed' | 'identity'>
   readonly kubelet: Pick<Kubelet, 'dismiss' | 'stop'>
   readonly clock: Clock
+}
+
+/** Has a full peer move the guest's volumes to others. An older one does not answer that: leaving then says what is in its way. Throws SHOAL_NO_FULL_PEER. */
+export async function moveOffGuest(peer: LeavingGuest['peer'], begins: boolean): Promise<MovesReport> {
+  const reply = peer.removed() ? undefined : await peer.askFullPeer(Buffer.from(JSON.stringify({ what: movesTopic, begins })))
+  if (reply !== undefined && !('frame' in reply) && !begins) throw noFullPeer.make({ why: reply.why })
+  const answer = reply !== undefined && 'frame' in reply ? parseObject(reply.frame) : undefined
+  return { moving: strings(answer?.['moving']), failed: strings(answer?.['failed']) }
 }
 
 /** Has the guest drained and forgotten. Throws SHOAL_PEER_HOLDS_VOLUMES, SHOAL_NO_FULL_PEER. */

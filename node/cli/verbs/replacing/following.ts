@@ -1,0 +1,84 @@
+// How the command follows volumes that come back or move: it says each step once, until all have ended. The controllers go on without it.
+import { keyOf } from '../../../client/object-cache.ts'
+import { progressOf } from '../../../objects/volumes/replacing/progress.ts'
+import type { ClaimReport, MovesReport } from '../../../objects/volumes/replacing/reports.ts'
+import { requestOf } from '../../../objects/volumes/replacing/request.ts'
+import { badArgument, requestRefused } from '../../errors.ts'
+import { poll } from '../../polling.ts'
+import { lineProgress } from '../../progress.ts'
+import { askDaemon } from '../../target.ts'
+import type { CliContext, Flags } from '../../verb.ts'
+import { volumeNotReplaced, volumesStay } from './errors.ts'
+
+/** Terabytes over a line at home take days. */
+const patiently = { everyMs: 400, timeoutMs: Number.POSITIVE_INFINITY }
+
+/** Throws badArgument unless this is written as a claim is. */
+export function checkClaim(claim: string): void {
+  if (!/^[^/]+\/[^/]+$/.test(claim)) throw badArgument.make({ argument: claim, expected: '<namespace>/<claim>' })
+}
+
+/** What the cluster knows of a claim. */
+export async function reportOf(context: CliContext, flags: Flags, claim: string): Promise<ClaimReport> {
+  checkClaim(claim)
+  return askDaemon<ClaimReport>(context, flags, { path: `/volumes/claim?claim=${encodeURIComponent(claim)}` })
+}
+
+/** Says the lines that were not among the last ones. */
+function news(context: CliContext): (lines: readonly string[]) => void {
+  const progress = lineProgress(context.out, () => performance.now())
+  let last: readonly string[] = []
+  return (lines) => {
+    for (const line of lines) if (!last.includes(line)) progress.step(line)
+    last = lines
+  }
+}
+
+/** A claim as it was shown, and what it is to get. */
+export interface Wish {
+  readonly report: ClaimReport
+  readonly source: string
+}
+
+/** Asks for other volumes, and resolves when the claims have them. Throws volumeNotReplaced. */
+export async function replaceVolumes(context: CliContext, flags: Flags, wishes: readonly Wish[]): Promise<void> {
+  for (const { report: { claim, volume }, source } of wishes) {
+    const body = { claim: keyOf(claim), volume: volume.metadata.name, source, peer: flags['to'] }
+    await askDaemon(context, flags, { method: 'POST', path: '/volumes/replace', body })
+  }
+  const say = news(context)
+  const look = async ({ report: before }: Wish) => {
+    const { claim } = await reportOf(context, flags, keyOf(before.claim))
+    const progress = progressOf(claim)
+    const state = claim.spec?.volumeName === before.volume.metadata.name ? (requestOf(claim) === undefined ? 'failed' : 'running') : 'done'
+    const message = state === 'failed' && progress?.state !== 'failed' ? 'The request was withdrawn.' : progress?.message ?? 'asked; it goes on if this command is interrupted'
+    return { state, line: `${keyOf(claim)}: ${message}` }
+  }
+  const reasons = await poll(async () => {
+    const all = await Promise.all(wishes.map(look))
+    say(all.filter(({ state }) => state !== 'failed').map(({ line }) => line))
+    return all.some(({ state }) => state === 'running') ? undefined : all.filter(({ state }) => state === 'failed').map(({ line }) => line)
+  }, patiently) ?? []
+  if (reasons.length > 0) throw volumeNotReplaced.make({ reasons })
+}
+
+/** Moves the volumes off a peer, by default the one that is asked. Throws volumesStay, which names `flag` as the way to do without. */
+export async function moveVolumesOff(context: CliContext, flags: Flags, { peer, flag }: { readonly peer?: string; readonly flag: string }): Promise<void> {
+  const say = news(context)
+  const ask = (begins: boolean): Promise<MovesReport> => askDaemon<MovesReport>(context, flags, { method: 'POST', path: '/volumes/move-off', body: { peer, begins } })
+  const first = await ask(true).catch((error: unknown) => {
+    if (isOfOlderDaemon(error)) return undefined
+    throw error
+  })
+  if (first === undefined || first.moving.length === 0) return
+  say(first.moving)
+  const reasons = await poll(async () => {
+    const { moving, failed } = await ask(false)
+    say(moving)
+    return moving.length > 0 ? undefined : failed
+  }, patiently) ?? []
+  if (reasons.length > 0) throw volumesStay.make({ reasons, flag })
+}
+
+/** It moves nothing, and refuses to leave with volumes. */
+const isOfOlderDaemon = (error: unknown): boolean => requestRefused.is(error) && error.message.includes('does not know POST /volumes/move-off')
