@@ -1,9 +1,11 @@
 // Reads the top-level `volumes`, `networks`, `configs` and `secrets` that the services use, and the files that they bind.
+import { bucketSetting, comeBackSetting, copiesSetting, everySetting, settingRefusal } from '../../objects/volumes/copies/settings.ts'
 import { readBound } from './disk.ts'
 import type { Field } from './field.ts'
 import { maxBoundBytes } from './limits.ts'
 import type { Reading } from './service/reading.ts'
 import type { Bound, Content, Network, Project, ProjectFile, Resource, Service, Volume } from './types.ts'
+import { parseDuration } from './values.ts'
 
 function resourceOf(key: string, field: Field): Resource {
   const external = field.get('external')
@@ -13,6 +15,31 @@ function resourceOf(key: string, field: Field): Resource {
   return { at: field.at, name: field.get('name').text() ?? olderName ?? key, external: isOlderForm || external.flag() === true }
 }
 
+/** A time as Compose writes it, such as `1h30m`, in the one unit that a setting takes. */
+function inOneUnit(text: string): string {
+  const seconds = parseDuration(text)
+  return seconds === undefined || /^\d+[smhd]$/.test(text) ? text : `${seconds}s`
+}
+
+/** The keys of `x-shoal` about copies: the setting that each stands for, and how its value is spelt there. */
+const copyKeys: readonly (readonly [key: string, setting: string, read: (field: Field) => string | undefined])[] = [
+  ['copies', copiesSetting, (field) => field.text()],
+  ['copy_every', everySetting, (field) => inOneUnit(field.text() ?? '')],
+  ['copy_to_bucket', bucketSetting, (field) => field.flag()?.toString()],
+  ['come_back_after', comeBackSetting, (field) => inOneUnit(field.text() ?? '')],
+]
+
+function copySettingsOf(extension: Field): Volume['copySettings'] {
+  return Object.fromEntries(copyKeys.flatMap(([key, setting, read]) => {
+    const field = extension.get(key)
+    const value = read(field) ?? ''
+    if (value === '') return []
+    const refusal = settingRefusal(setting, value)
+    if (refusal !== undefined) throw field.mistake(`${refusal}, not "${field.text()}"`)
+    return [[setting, value]]
+  }))
+}
+
 function volumeOf(key: string, field: Field): Volume {
   return {
     ...resourceOf(key, field),
@@ -20,6 +47,7 @@ function volumeOf(key: string, field: Field): Volume {
     driverOptions: field.get('driver_opts').record(),
     sizeBytes: field.get('x-shoal').get('size').bytes(),
     storageClass: field.get('x-shoal').get('class').text(),
+    copySettings: copySettingsOf(field.get('x-shoal')),
   }
 }
 

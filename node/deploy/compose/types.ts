@@ -251,6 +251,8 @@ export interface Volume extends Resource {
   readonly sizeBytes: number | undefined
   /** `x-shoal.class`. */
   readonly storageClass: string | undefined
+  /** `x-shoal.copies` and the keys beside it, as annotations of a claim. */
+  readonly copySettings: Readonly<Record<string, string>>
 }
 
 export interface Network extends Resource {

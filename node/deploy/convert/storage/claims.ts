@@ -1,5 +1,6 @@
 // Named and anonymous volumes, and paths of the machines. Data lies in PersistentVolumeClaims, which outlive every Pod.
 import { required } from '../../../../protocol/base/assert.ts'
+import { bucketSetting, comeBackSetting, copiesSetting, everySetting, settingsIn } from '../../../objects/volumes/copies/settings.ts'
 import type { Mount, Origin, Service, Volume } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
 import { objectName, quantityOf } from '../names.ts'
@@ -18,7 +19,7 @@ export function addClaim(name: string, what: string, origin: Origin, converting:
   converting.add({
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
-    metadata: converting.metadata(name, undefined, { 'shoal.dev/source': what }),
+    metadata: converting.metadata(name, undefined, { 'shoal.dev/source': what, ...volume?.copySettings }),
     spec: { accessModes: ['ReadWriteOnce'], storageClassName: volume?.storageClass, resources: { requests: { storage } } },
   }, origin)
 }
@@ -57,10 +58,27 @@ function backingByOptions(volume: Volume, { findings }: Converting): OtherBackin
   return machinePath(device)
 }
 
+/** Whoever asks for copies relies on them, so a volume that cannot get them is refused. */
+function checkCopies(volume: Volume, { findings, namespace }: Converting): void {
+  const { copySettings, external, driverOptions, storageClass } = volume
+  const isSaid = (setting: string): boolean => copySettings[setting] !== undefined
+  const origin = volume.at('x-shoal')
+  if (![copiesSetting, everySetting, bucketSetting, comeBackSetting].some(isSaid)) return
+  if (external) {
+    const command = `kubectl annotate pvc -n ${namespace} ${objectName(volume.name)} ${copiesSetting}=2`
+    findings.refuse(origin, `an external volume is not the project's to change; ask for its copies on its claim: ${command}`)
+  } else if (Object.keys(driverOptions).length > 0) {
+    findings.refuse(origin, 'only volumes that Shoal makes get copies; remove driver_opts, or these keys')
+  } else if (storageClass === undefined && settingsIn(copySettings) === undefined && [everySetting, comeBackSetting].some(isSaid)) {
+    findings.warn(origin, 'has no effect unless the volume has copies: add `copies: 2`')
+  }
+}
+
 function namedVolume(key: string, converting: Converting): string | OtherBacking {
   const { findings, options, project } = converting
   const volume = required(project.volumes.get(key), 'a volume that a service uses')
   const claim = objectName(volume.name)
+  checkCopies(volume, converting)
   if (volume.external) {
     if (options.claims?.has(claim) === false) {
       findings.refuse(volume.at('external'), `the namespace ${converting.namespace} has no PersistentVolumeClaim ${claim}; make it, or remove this key`)

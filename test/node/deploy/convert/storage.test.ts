@@ -21,7 +21,37 @@ function volumeAt(result: Converted, target: string, service = 'web'): Volume | 
 
 const claimAt = (result: Converted, target: string, service?: string): string | undefined => volumeAt(result, target, service)?.persistentVolumeClaim?.claimName
 
+const withVolume = (definition: string): Converted =>
+  converted({ 'compose.yaml': `services:\n  web: { image: a, volumes: ["data:/data"] }\nvolumes:\n  data:\n    ${definition}\n` })
+
 describe('deploy / convert / storage', () => {
+  it('asks for copies by annotations, which a claim that exists can get too', () => {
+    const plain = withVolume('x-shoal: {}').one('PersistentVolumeClaim', 'data')
+    const copied = withVolume('x-shoal: { copies: 2, copy_every: 1m30s, copy_to_bucket: yes, come_back_after: 10m }').one('PersistentVolumeClaim', 'data')
+    deepEqual(copied.metadata.annotations, {
+      ...plain.metadata.annotations, 'shoal.dev/copies': '2', 'shoal.dev/copy-every': '90s', 'shoal.dev/copy-to-bucket': 'true', 'shoal.dev/come-back-after': '10m',
+    })
+    deepEqual(copied.spec, plain.spec)
+  })
+
+  it('refuses wrong values of copies with their line', () => {
+    const wrong = [
+      ['copies: true', /copies.*must be a number of other peers from 0 to 5, not "true"/], ['copies: 6', /from 0 to 5/], ['copies: [2]', /single value/],
+      ['copy_every: 5', /copy_every.*must be a time from 10s to 30d/], ['copy_every: 500ms', /not "500ms"/], ['come_back_after: soon', /never, or a time/],
+      ['copy_to_bucket: s3://a', /true or false/], ['copys: 2', /no such key/],
+    ] as const
+    for (const [line, message] of wrong) {
+      throws(() => withVolume(`x-shoal:\n      ${line}`), { message }, line)
+      throws(() => withVolume(`x-shoal:\n      ${line}`), { message: /compose\.yaml:6/ }, line)
+    }
+  })
+
+  it('refuses copies of what is no volume of Shoal, and warns of settings without copies', () => {
+    refuses(() => withVolume('{ external: true, x-shoal: { copies: 1 } }'), /kubectl annotate pvc .* data shoal.dev\/copies/)
+    refuses(() => withVolume('{ driver_opts: { type: tmpfs }, x-shoal: { copies: 1 } }'), /only volumes that Shoal makes/)
+    match(JSON.stringify(withVolume('x-shoal: { come_back_after: 10m }').warnings), /no effect unless the volume has copies/)
+  })
+
   it('runs one Pod at a time on a volume, also after a Pod was deleted', () => {
     const result = mounting('/state')
     deepEqual(result.one('Deployment', 'web').spec?.strategy, { type: 'Recreate' })
