@@ -2,6 +2,7 @@
 import type { PeerRole } from '../../protocol/base/roles.ts'
 import type { NatKind, PathKind } from '../../protocol/paths/types.ts'
 import type { ClusterNetwork } from './cluster-network.ts'
+import type { VolumesStatus } from './volume-status.ts'
 
 /** One peer as `shoal status` shows it. */
 export interface PeerStatus {
@@ -60,6 +61,8 @@ export interface ClusterStatus {
   readonly works: readonly { readonly work: string; readonly peer: string; readonly epoch: number }[]
   /** Backups on a schedule; absent without one. */
   readonly backup?: BackupStatus
+  /** Absent without any, and from guests and witnesses. */
+  readonly volumes?: VolumesStatus
   /** Absent unless the cluster's keys are being replaced. */
   readonly rotation?: Pick<RotationView, 'stage' | 'ends'>
   /** Daemons of earlier versions do not say it. */
@@ -186,6 +189,8 @@ export interface DoctorReport {
   readonly views: readonly { readonly name: string; readonly answers: boolean; readonly sees: readonly string[]; readonly misses: readonly string[] }[]
   /** In a cluster with a tunnel. */
   readonly paths?: PathsReport
+  /** Absent without any, and from guests and witnesses. */
+  readonly volumes?: VolumesStatus
 }
 
 /** One field that a change has changed; `hidden` for what is in a Secret. */

@@ -34,6 +34,8 @@ import { trustRoutes } from './control/trust-routes.ts'
 import { volumeContentRoutes } from './control/volume-content-routes.ts'
 import { claimsAt, volumeRoutes } from './control/volume-routes.ts'
 import { replacingRoutes } from './volumes/replacing-routes.ts'
+import { deletedVolumeRoutes } from './volumes/deleted-routes.ts'
+import { readVolumes, withVolumes } from './volumes/overview.ts'
 
 /** The parts of a member that the routes use. */
 export interface MemberParts {
@@ -68,7 +70,7 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
     'GET /state': () => Promise.resolve(stateOf(name, 'member')),
     'POST /init': refuse,
     'POST /join': refuse,
-    'GET /status': () => Promise.resolve(statusOf(parts)),
+    'GET /status': async () => ({ ...statusOf(parts), volumes: await readVolumes(parts) }),
     'GET /ready-nodes': () => Promise.resolve({ ready: readyNodes(parts) }),
     'GET /kubeconfig': ({ query }) => access.adminKubeconfig(query.get('server') ?? access.sharedApi() ?? `https://${parts.host()}:${parts.apiPort}`),
     ...trustRoutes(parts),
@@ -88,10 +90,11 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
       if (!isForced) await parts.handOverImages?.()
       await parts.leave()
     },
-    ...survivorRoutes(peer, clock, parts.examineNetwork, parts.location),
+    ...survivorRoutes(peer, clock, parts.examineNetwork, parts.location, (report) => withVolumes(report, parts)),
     ...volumeRoutes(parts),
     ...volumeContentRoutes(parts),
     ...replacingRoutes(parts),
+    ...deletedVolumeRoutes(parts),
     ...rotationRoutes(parts),
     ...backupRoutes(parts),
     'POST /images': ({ stream }) => spreadImage(parts, stream),

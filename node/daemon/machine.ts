@@ -87,7 +87,7 @@ export interface Machine {
 export const archivesDirectory = ({ dataDirectory }: Settings): string => join(dataDirectory, 'archives')
 
 /** Starts them; `address` is this machine's. */
-export async function runMachine({ clock, logger, metrics, random, store, peer, location, run }: MemberDeps, options: Settings, address: string, api: MachineAccess): Promise<Machine> {
+export async function runMachine({ clock, logger, metrics, random, store, journal, peer, location, run }: MemberDeps, options: Settings, address: string, api: MachineAccess): Promise<Machine> {
   const { file: { name, role } } = peer.identity
   const { informers, access } = api
   const { pods: clusterCidr, services, nodePorts } = location.network
@@ -133,6 +133,7 @@ export async function runMachine({ clock, logger, metrics, random, store, peer, 
       imageSources: imagePeers,
       machineRefusal: (certificate, kind, image = '') => refusedDeed(certificate, kind, peer.peers(), (node) => [...api.podsOn(node)].some((pod) => namesImage(pod, image))),
       packageFile: (hash) => upgrader.station?.packageFile(hash),
+      undoReach: { nodes: () => access.nodes(), journalSinceMs: () => journal.reach().oldestMs },
       networkReady: () => network.ready(),
       place: () => location.nodePlace(),
     },

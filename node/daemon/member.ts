@@ -39,6 +39,7 @@ import { flagsOf, type Settings, version } from './settings.ts'
 import { statusOf } from './control/status.ts'
 import { nameSuffix } from './suffix.ts'
 import { upgradeRoutes } from './upgrading/routes.ts'
+import { recordVolumes } from './volumes/overview.ts'
 
 /** A member that runs, as the daemon sees it. */
 export interface Member {
@@ -67,6 +68,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   }
   const views = new PeerViews({ clock, logger: logger.child('daemon'), status, examine })
   recordProcess(metrics, clock, version)
+  recordVolumes(metrics, { store, access, clock })
   let history: AutoscalerHistory | undefined
   const uploads = await run(uploadsOnDemand())
   const api = createApiServer(

@@ -184,7 +184,7 @@ class NodeKubelet implements Kubelet {
       disk: () => readUse(options.dataDirectory), podDirectory: (uid) => this.#volumes.podDirectory(uid), logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod),
       running: () => [...this.#workers.values()].filter(({ pod }) => !isPodTerminal(pod)).map((worker) => ({ pod: worker.pod, evict: (eviction) => worker.evict(eviction) })),
     })
-    this.#reclaimer = new Reclaimer({ ...deps, transport: deps.volumeTransport, recorder: this.#recorder }, options)
+    this.#reclaimer = new Reclaimer({ ...deps, transport: deps.volumeTransport, recorder: this.#recorder, ready: this.#volumes.ready(), instants: this.#instants }, options)
     this.#pods = new Informer({ ...deps, client: this.#client }, pods, { narrow: { fieldSelector: `spec.nodeName=${options.nodeName}` }, fromLocalCopy: true })
     this.#node = new Informer({ ...deps, client: this.#client }, nodes, { narrow: { fieldSelector: `metadata.name=${options.nodeName}` }, fromLocalCopy: true })
     this.#relist = new Relist({ ...deps, isBusy: () => this.#isBusy(), hasPods: () => this.#workers.size > 0 || this.#isFenced(), onChange: (changed, all) => this.#runtimeChanged(changed, all) })
@@ -244,6 +244,7 @@ class NodeKubelet implements Kubelet {
     this.#node.onChange(({ object }) => {
       if (!isNodeReady(object)) this.#agent.hurry()
       this.#liftFence()
+      this.#reclaimer.look()
       void this.#tidy('volumes in use', () => this.#csi.look())
     })
     this.#node.start()
@@ -470,6 +471,8 @@ class NodeKubelet implements Kubelet {
   /** What makes room comes first: on a full disk that which writes must fail. */
   async #housekeep(): Promise<void> {
     this.#instants.sweep()
+    await this.#tidy('folders of deleted volumes', () => this.#reclaimer.makeRoom())
+    this.#reclaimer.look()
     await this.#tidy('unused images', () => this.#imageRemoval.look())
     await this.#tidy('what Pods write', () => this.#evictor.look())
     await this.#tidy('folders of Pods that are gone', () => this.#leftovers.removeFolders())
@@ -479,7 +482,7 @@ class NodeKubelet implements Kubelet {
   }
 
   /** Does one part of the housekeeping. What fails keeps no other part from its turn, and has its own again with the next look. */
-  async #tidy(part: string, act: () => Promise<void>): Promise<void> {
+  async #tidy(part: string, act: () => Promise<unknown>): Promise<void> {
     try {
       await act()
     } catch (error) {

@@ -10,6 +10,7 @@ import type { Readable } from 'node:stream'
 import type { ImageSources, ImageStore } from './images/types.ts'
 import type { Runtime } from './runtime/types.ts'
 import type { MachineRefusal } from './server/access.ts'
+import type { UndoReach } from './volumes/kept/folder-keeper.ts'
 
 export interface KubeletDeps {
   /** As `system:node:<name>`, in the group `system:nodes`. */
@@ -44,6 +45,8 @@ export interface KubeletDeps {
   readonly machineRefusal?: MachineRefusal
   /** Where a package of Shoal lies that other peers may have; undefined when it is not here. */
   readonly packageFile?: (hash: string) => string | undefined
+  /** Tells how long the folders of deleted volumes are needed. */
+  readonly undoReach?: UndoReach
   /** Whether the Pod network of this peer is set up. */
   readonly networkReady: () => boolean
   /** Where the machine is now; asked whenever the Node's status is looked at. */

@@ -2,19 +2,21 @@
 // told with its object, and the others go on. Nothing is decided here.
 import type { UndoStep } from '../base/control.ts'
 import type { Clock } from '../base/clock.ts'
-import { delay } from '../base/clock.ts'
+import { delay, timestamp } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
-import { ApiError, isAlreadyExists, isNotFound } from '../client/errors.ts'
+import { ApiError, ifNotFound, isAlreadyExists, isNotFound } from '../client/errors.ts'
 import type { Transport } from '../client/types.ts'
 import { mapField, objectsIn, stringIn, withFields } from '../objects/access.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { kindOf, withOwners } from '../objects/returning/as-new.ts'
-import type { Return } from '../objects/returning/plan.ts'
 import { releasePatch } from '../objects/returning/volumes.ts'
+import { setAside } from '../objects/volumes/replacing/annotations.ts'
+import { asking } from '../objects/volumes/replacing/request.ts'
 import { fieldOf } from '../base/control.ts'
+import type { KeptData } from './claim-data.ts'
 import { kindServedMs, kindServedPollMs } from './limits.ts'
-import { shownFields, shownStep } from './showing.ts'
-import type { UndoPlan } from './undo-plan.ts'
+import { shownComeback, shownFields, shownStep } from './showing.ts'
+import type { Comeback, UndoPlan } from './undo-plan.ts'
 
 export interface ActingDeps {
   readonly transport: Transport
@@ -52,9 +54,48 @@ class Acting {
     this.#deps = deps
   }
 
-  async create({ object, uid, releases, note }: Return): Promise<UndoStep> {
-    const { transport, isThere } = this.#deps
-    const owned = withOwners(object, (old) => this.#uids.get(old) ?? (isThere(old) ? old : undefined))
+  async create(comeback: Comeback): Promise<UndoStep> {
+    const { data, successor } = comeback
+    const step = successor === undefined ? await this.#createObject(comeback) : shownComeback(comeback)
+    if (data === undefined || step.error !== undefined) return step
+    const error = await this.#told(() => this.#giveData(comeback, data))
+    return error === undefined ? step : shownStep(step.verb, comeback.object, { error })
+  }
+
+  /** The volume comes after its claim and names its uid, so there is no moment in which another claim could take it. */
+  async #giveData({ object, uid, successor }: Comeback, { volume, waiting }: KeptData): Promise<void> {
+    const claimUid = successor === undefined ? this.#uids.get(uid) : stringIn(successor, 'metadata', 'uid')
+    const name = stringIn(volume, 'metadata', 'name')
+    const present = stringIn(object, 'spec', 'volumeName')
+    const isReplacing = present !== '' && present !== name
+    if (waiting !== undefined) await this.#patch(waiting, { uid: stringIn(waiting, 'metadata', 'uid'), finalizers: null }).catch(ifNotFound(undefined))
+    const claimed = mapField(volume, 'spec', (spec) => mapField(spec, 'claimRef', (claim) => withFields(claim, { uid: claimUid })))
+    const since = isReplacing ? timestamp(this.#deps.clock.wallMs()) : undefined
+    const marked = (annotations: JsonObject): JsonObject => withFields(annotations, { [setAside]: since })
+    await this.#post(mapField(claimed, 'metadata', (metadata) => mapField(metadata, 'annotations', marked)), [])
+    if (isReplacing) await this.#patch(object, { uid: claimUid, annotations: asking({ volume: present, source: name }) })
+  }
+
+  /** Gives a claim that has come back the owners that it had, as far as they are there. Answers why that failed. */
+  async giveOwners({ object, uid, owners }: Comeback): Promise<string | undefined> {
+    const madeUid = this.#uids.get(uid)
+    if (owners === undefined || madeUid === undefined) return undefined
+    const ownerReferences = objectsIn(this.#withOwners({ metadata: { ownerReferences: owners } }), 'metadata', 'ownerReferences')
+    return ownerReferences.length === 0 ? undefined : this.#told(() => this.#patch(object, { uid: madeUid, ownerReferences }))
+  }
+
+  #withOwners(object: JsonObject): JsonObject {
+    return withOwners(object, (old) => this.#uids.get(old) ?? (this.#deps.isThere(old) ? old : undefined))
+  }
+
+  #patch(object: JsonObject, metadata: JsonObject): Promise<unknown> {
+    const path = `${this.#deps.pathOf(object)}/${nameOf(object)}`
+    return this.#deps.transport.send({ method: 'PATCH', path, contentType: 'application/merge-patch+json', body: { metadata } })
+  }
+
+  async #createObject({ object, uid, releases, note }: Comeback): Promise<UndoStep> {
+    const { transport } = this.#deps
+    const owned = this.#withOwners(object)
     const notes = note === undefined ? [] : [note]
     try {
       if (releases !== undefined) await transport.send({ method: 'PATCH', path: `/api/v1/persistentvolumes/${encodeURIComponent(releases)}`, contentType: 'application/merge-patch+json', body: releasePatch })
@@ -124,6 +165,10 @@ export async function act(plan: UndoPlan, deps: ActingDeps, done: UndoStep[]): P
   const acting = new Acting(deps)
   const tell = (error: string | undefined): { readonly error?: string } => (error === undefined ? {} : { error })
   for (const one of plan.returns) done.push(await acting.create(one))
+  for (const one of plan.returns) {
+    const error = await acting.giveOwners(one)
+    if (error !== undefined) done.push(shownStep('change', one.object, { error }))
+  }
   for (const { object, fields } of plan.revisions) done.push(shownStep('change', object, { fields: shownFields(object, fields), ...await acting.change(object) }))
   for (const object of plan.removals) done.push(shownStep('delete', object, tell(await acting.remove(object))))
 }

@@ -6,20 +6,22 @@ import type { Clock } from '../base/clock.ts'
 import type { ChangesView, ChangeView, FieldChange, UndoLeft, UndoStep, UndoView } from '../base/control.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Transport } from '../client/types.ts'
-import { objectsIn, stringIn } from '../objects/access.ts'
+import { mapField, objectsIn, stringIn, withFields } from '../objects/access.ts'
 import type { JsonObject } from '../objects/json.ts'
 import type { ResourceDefinition } from '../resources/types.ts'
+import type { JournalEntry } from '../store/journal/entry.ts'
 import type { Journal } from '../store/journal/journal.ts'
 import type { StateReader, StoredValue } from '../store/types.ts'
 import { noJournal, noSuchKind, undoBrokeOff } from './errors.ts'
-import { causeSpanMs } from './limits.ts'
+import { causeSpanMs, plansMost } from './limits.ts'
 import { journalStatus } from './journal-status.ts'
 import { act } from './acting.ts'
+import type { VolumeWorld } from './claim-data.ts'
 import { Changes, type Change } from './groups.ts'
 import { KindTable, placeOf } from './kinds.ts'
 import { selectShown, selectUndone, type Selection, type Wish } from './selecting.ts'
-import { programOf, shownChange, shownFields, shownLeft, shownStep } from './showing.ts'
-import { statesOf, together, type StatesByKey } from './states.ts'
+import { programOf, shownChange, shownComeback, shownFields, shownLeft, shownStep } from './showing.ts'
+import { statesOf, together, type StatesByKey, type StoredStates } from './states.ts'
 import { changedFields, planUndo, type ObjectStates, type UndoPlan } from './undo-plan.ts'
 
 export interface DeskDeps {
@@ -38,11 +40,26 @@ export interface DeskDeps {
 }
 
 const definitions = '/registry/apiextensions.k8s.io/customresourcedefinitions/'
+const volumes = '/registry/core/persistentvolumes/'
+const claims = '/registry/core/persistentvolumeclaims/'
 
 /** The past as far as one question needs it. */
 interface Look {
   readonly changes: Changes
   readonly kinds: KindTable
+  /** By key: each volume as it was when it was deleted last, whichever change that was. */
+  readonly deletedVolumes: ReadonlyMap<string, StoredValue>
+  /** The last entry that was read. */
+  readonly end: Pick<JournalEntry, 'timeMs' | 'revision'>
+}
+
+/** A plan, with what it was made of. */
+interface Planned {
+  readonly plan: UndoPlan
+  readonly selection: Selection
+  readonly kinds: KindTable
+  readonly lost: readonly UndoLeft[]
+  readonly isThere: (uid: string) => boolean
 }
 
 export class ChangeDesk {
@@ -68,11 +85,7 @@ export class ChangeDesk {
 
   /** What would be done, and with `isDone` what was done. */
   async undo(wish: Wish, { isForced, isDone }: { readonly isForced: boolean; readonly isDone: boolean }): Promise<UndoView> {
-    const { changes, kinds } = await this.#look(0)
-    const selection = selectUndone(changes.all, wish, kinds)
-    const { states, lost } = await this.#statesNow(selection, changes.all, kinds)
-    const isThere = this.#ownersOf(states, kinds)
-    const plan = planUndo(states, { isThere, volume: (name) => this.#now(`/registry/core/persistentvolumes/${encodeURIComponent(name)}`, kinds) }, isForced)
+    const { plan, selection, kinds, lost, isThere } = await this.#plan(wish, isForced)
     const steps = isDone && plan.going.length === 0 ? await this.#act(plan, selection, kinds, isThere) : shownPlan(plan)
     return {
       changes: selection.changes.map((change) => shownChange(change, kinds, selection.wants)), steps,
@@ -80,6 +93,25 @@ export class ChangeDesk {
       left: [...plan.left.flatMap(({ object, why }) => (why === undefined ? [] : [shownLeft(object, why)])), ...lost],
       going: plan.going.map((object) => `${stringIn(object, 'kind')}/${stringIn(object, 'metadata', 'name')}`),
     }
+  }
+
+  /** The journal is read before the state. What was deleted in between is in neither, so then the plan is made again. */
+  async #plan(wish: Wish, isForced: boolean, attempt = 1): Promise<Planned> {
+    const look = await this.#look(0)
+    const { changes, kinds } = look
+    const selection = selectUndone(changes.all, wish, kinds)
+    const { states, lost } = await this.#statesNow(selection, changes.all, kinds)
+    const isThere = this.#ownersOf(states, kinds)
+    const plan = planUndo(states, { isThere, ...this.#volumeWorld(look) }, isForced)
+    const isStale = plan.going.length === 0 && attempt < plansMost && await this.#hasDeletedSince(look.end)
+    return isStale ? this.#plan(wish, isForced, attempt + 1) : { plan, selection, kinds, lost, isThere }
+  }
+
+  async #hasDeletedSince({ timeMs, revision }: Look['end']): Promise<boolean> {
+    for await (const entry of this.#deps.journal.entries(timeMs)) {
+      if (entry.revision > revision && entry.events.some(({ kind }) => kind === 'delete')) return true
+    }
+    return false
   }
 
   async #look(sinceMs: number): Promise<Look> {
@@ -92,13 +124,33 @@ export class ChangeDesk {
       return plain === undefined ? undefined : kinds.read(plain)
     }
     const changes = new Changes(read)
+    const deletedVolumes = new Map<string, StoredValue>()
+    let end: Look['end'] = { timeMs: 0, revision: 0 }
     for await (const entry of journal.entries(sinceMs)) {
       // Of a kind that was deleted since, only the past knows the names.
       for (const event of entry.events) for (const row of [event.previous, event.kind === 'put' ? event.value : undefined]) if (row?.key.startsWith(definitions) === true) kinds.define(kinds.read(row))
+      for (const { kind, previous } of entry.events) if (kind === 'delete' && previous?.key.startsWith(volumes) === true) deletedVolumes.set(previous.key, previous)
       changes.add(entry)
+      end = entry
     }
     for (const row of store.range(definitions).items) kinds.define(kinds.read(row))
-    return { changes, kinds }
+    return { changes, kinds, deletedVolumes, end }
+  }
+
+  #volumeWorld({ kinds, deletedVolumes }: Look): VolumeWorld {
+    return {
+      volume: (name) => this.#now(volumes + encodeURIComponent(name), kinds),
+      deletedVolume: (name) => this.#past(deletedVolumes.get(volumes + encodeURIComponent(name)), kinds),
+      node: (name) => this.#now(`/registry/core/nodes/${encodeURIComponent(name)}`, kinds),
+    }
+  }
+
+  /** An object as it was before the changes. A claim that they deleted has its newest volume: it may have got that between them. */
+  #before(key: string, { before, after, last }: StoredStates, kinds: KindTable): JsonObject | undefined {
+    const object = this.#past(before, kinds)
+    if (object === undefined || after !== undefined || !key.startsWith(claims)) return object
+    const volumeName = stringIn(this.#past(last, kinds), 'spec', 'volumeName')
+    return volumeName === '' ? object : mapField(object, 'spec', (spec) => withFields(spec, { volumeName }))
   }
 
   #now(key: string, kinds: KindTable): JsonObject | undefined {
@@ -119,9 +171,9 @@ export class ChangeDesk {
 
   async #statesNow({ changes, wants, object }: Selection, all: readonly Change[], kinds: KindTable): Promise<{ readonly states: readonly ObjectStates[]; readonly lost: readonly UndoLeft[] }> {
     const stored = together(await statesOf(this.#deps.journal, changes, wants))
-    const states = new Map([...stored].map(([key, { before, after }]): [string, ObjectStates] => {
+    const states = new Map([...stored].map(([key, own]): [string, ObjectStates] => {
       const since = this.#since(key, changes, all)
-      return [key, { before: this.#past(before, kinds), after: this.#past(after, kinds), now: this.#now(key, kinds), shape: kinds.of(placeOf(key)).shape, ...(since === undefined ? {} : { since }) }]
+      return [key, { before: this.#before(key, own, kinds), after: this.#past(own.after, kinds), now: this.#now(key, kinds), shape: kinds.of(placeOf(key)).shape, ...(since === undefined ? {} : { since }) }]
     }))
     const lost = [...stored].flatMap(([key, { before }]) => {
       if (before === undefined || states.get(key)?.before !== undefined) return []
@@ -194,7 +246,7 @@ function withWhatFollowed(key: string, states: ReadonlyMap<string, ObjectStates>
 }
 
 const shownPlan = (plan: UndoPlan): readonly UndoStep[] => [
-  ...plan.returns.map(({ object, note }) => shownStep('create', object, note === undefined ? {} : { note })),
+  ...plan.returns.map(shownComeback),
   ...plan.revisions.map(({ object, fields }) => shownStep('change', object, { fields: shownFields(object, fields) })),
   ...plan.removals.map((object) => shownStep('delete', object)),
 ]

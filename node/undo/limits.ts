@@ -11,3 +11,5 @@ export const changedObjectsMost = 200_000
 /** An object that returns waits so long for its kind to be served, whose definition has just returned. */
 export const kindServedMs = 15_000
 export const kindServedPollMs = 250
+/** How often a plan is made while the cluster goes on deleting; the last one counts. */
+export const plansMost = 4

@@ -8,6 +8,7 @@ import { kindOf } from '../objects/returning/as-new.ts'
 import type { Author } from '../store/journal/author.ts'
 import type { Change } from './groups.ts'
 import { placeOf, type KindTable } from './kinds.ts'
+import type { Comeback } from './undo-plan.ts'
 
 /** The program behind a change: `kubectl apply`, or its name without version and system. */
 export function programOf({ command, agent, user }: Author): string {
@@ -41,6 +42,10 @@ const named = (object: JsonObject): Pick<UndoStep, 'kind' | 'namespace' | 'name'
 
 /** A step of an undo, before it is done or after. */
 export const shownStep = (verb: UndoStep['verb'], object: JsonObject, more: Pick<UndoStep, 'note' | 'error' | 'fields'> = {}): UndoStep => ({ verb, ...named(object), ...more })
+
+/** The return of an object, or of a claim's data into the claim that has its name now. */
+export const shownComeback = ({ object, note, successor }: Comeback): UndoStep =>
+  shownStep(successor === undefined ? 'create' : 'change', object, note === undefined ? {} : { note })
 
 /** What is not taken back. */
 export const shownLeft = (object: JsonObject, why: string): UndoLeft => ({ ...named(object), why })

@@ -8,6 +8,8 @@ import { markOf, type Change } from './groups.ts'
 export interface StoredStates {
   readonly before: StoredValue | undefined
   readonly after: StoredValue | undefined
+  /** The last state that the changes found it in. */
+  readonly last: StoredValue | undefined
 }
 
 /** By the key of the object. */
@@ -26,7 +28,8 @@ export async function statesOf(journal: Pick<Journal, 'entries'>, changes: reado
       const change = wants(key) ? concerned.find((one) => one.touches(key)) : undefined
       const states = change === undefined ? undefined : found.get(change)
       const known = states?.get(key)
-      states?.set(key, { before: known === undefined ? event.previous : known.before, after: event.kind === 'put' && !event.value.terminating ? event.value : undefined })
+      const after = event.kind === 'put' && !event.value.terminating ? event.value : undefined
+      states?.set(key, { before: known === undefined ? event.previous : known.before, after, last: event.previous ?? known?.last })
     }
   }
   return found
@@ -35,6 +38,11 @@ export async function statesOf(journal: Pick<Journal, 'entries'>, changes: reado
 /** Several changes as one, oldest first: what was before the first that touched an object, and after the last. */
 export function together(changes: ReadonlyMap<Change, StatesByKey>): StatesByKey {
   const states = new Map<string, StoredStates>()
-  for (const one of changes.values()) for (const [key, { before, after }] of one) states.set(key, { before: states.has(key) ? states.get(key)?.before : before, after })
+  for (const one of changes.values()) {
+    for (const [key, { before, after, last }] of one) {
+      const known = states.get(key)
+      states.set(key, { before: known === undefined ? before : known.before, after, last: last ?? known?.last })
+    }
+  }
   return states
 }

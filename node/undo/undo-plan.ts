@@ -1,11 +1,14 @@
 // What has to be done to take changes back: objects that were deleted return, changed ones get their fields back, and those that were made go.
 // What somebody else has changed since is a conflict and stays as it is, unless the caller says otherwise. Pure.
-import { isEqual, objectsIn, stringIn, withFields } from '../objects/access.ts'
+import { has, isEqual, mapField, objectsIn, stringIn, withFields } from '../objects/access.ts'
 import { isObject, metadataOf } from '../objects/encoding.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
 import type { Shape } from '../objects/patch/shape.ts'
 import { differences, takeBack, type FieldDifference } from '../objects/patch/take-back.ts'
-import { planReturn, inOrder, type ReturnPlan } from '../objects/returning/plan.ts'
+import { kindOf } from '../objects/returning/as-new.ts'
+import { planReturn, inOrder, type Return, type ReturnPlan } from '../objects/returning/plan.ts'
+import { undeletedAnnotation } from '../objects/volumes/deleted.ts'
+import { type ClaimData, dataOf, type KeptData, type VolumeWorld } from './claim-data.ts'
 
 /** One object that the changes touched, as it was before them, after them, and as it is. */
 export interface ObjectStates {
@@ -30,7 +33,17 @@ export interface Revision {
   readonly fields: readonly FieldDifference[]
 }
 
+/** An object that is created again; a claim with the data that was kept of it. */
+export interface Comeback extends Return {
+  readonly data?: KeptData
+  /** The claim's owners, which it gets when all objects are back. */
+  readonly owners?: readonly JsonObject[]
+  /** The claim that has its name now, and stays: it gets the data in place of its own. */
+  readonly successor?: JsonObject
+}
+
 export interface UndoPlan extends ReturnPlan {
+  readonly returns: readonly Comeback[]
   readonly revisions: readonly Revision[]
   /** Objects that go, in this order. */
   readonly removals: readonly JsonObject[]
@@ -86,22 +99,77 @@ function withTheirOwners(gone: readonly JsonObject[], isThere: (uid: string) => 
 }
 
 /** What an undo may know of the cluster as it is. */
-export interface UndoView {
-  readonly volume: (name: string) => JsonObject | undefined
+export interface UndoView extends VolumeWorld {
   /** Whether the owner of an object, by its uid, is there. */
   readonly isThere: (uid: string) => boolean
 }
 
+const uidOf = (object: JsonObject): string => stringIn(object, 'metadata', 'uid')
+const isClaim = (object: JsonObject | undefined): object is JsonObject => object !== undefined && kindOf(object) === '/PersistentVolumeClaim'
+
+/** Plans the return of objects, and gives claims their data. Volumes that are not gone yet are added to `going`. */
+function planComebacks(gone: readonly JsonObject[], world: VolumeWorld, going: JsonObject[]): Pick<UndoPlan, 'returns' | 'left'> {
+  const data = new Map<string, ClaimData>(gone.filter(isClaim).map((claim) => [uidOf(claim), dataOf(claim, world)]))
+  const kept = new Map<string, JsonObject>()
+  for (const one of data.values()) {
+    if (one.kind === 'going') going.push(one.volume)
+    if (one.kind === 'kept') kept.set(stringIn(one.volume, 'metadata', 'name'), one.volume)
+  }
+  // An owner comes before what it owns, and a StatefulSet would make an empty claim in that moment. So claims come without owners.
+  const owners = new Map(gone.filter(isClaim).map((claim) => [uidOf(claim), objectsIn(claim, 'metadata', 'ownerReferences')]))
+  const unowned = (object: JsonObject): JsonObject => mapField(object, 'metadata', (metadata) => withFields(metadata, { ownerReferences: undefined }))
+  const objects = gone.map((object) => (isClaim(object) ? unowned(object) : object))
+  const { returns, left } = planReturn(objects, (name) => kept.get(name) ?? world.volume(name))
+  const withData = (one: Return): Comeback => {
+    const own = data.get(one.uid)
+    if (own?.kind === 'kept') return { ...one, data: own, note: own.note }
+    if (own?.kind === 'going') return { ...one, note: 'what is kept of its data is known once its volume is gone' }
+    return own?.kind === 'lost' ? { ...one, note: own.note } : one
+  }
+  const withOwners = (one: Comeback): Comeback => {
+    const own = owners.get(one.uid) ?? []
+    return own.length === 0 ? one : { ...one, owners: own }
+  }
+  return { returns: returns.map(withData).map(withOwners), left }
+}
+
+/** A volume that is deleted with its claim comes and goes with that claim, and is no step of its own. */
+function followsItsClaim({ before, now }: ObjectStates): boolean {
+  const volume = before ?? now
+  if (volume === undefined || kindOf(volume) !== '/PersistentVolume') return false
+  const isDeletedWithIt = stringIn(volume, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete' && has(volume, 'spec', 'claimRef')
+  return isDeletedWithIt && (before === undefined ? has(now, 'metadata', 'annotations', undeletedAnnotation) : now !== undefined && (isGoing(now) || !isSameObject(before, now)))
+}
+
+/** For a claim that was deleted and is there again without its data, which is kept. */
+function remadeWithoutData({ before, now }: ObjectStates, world: VolumeWorld): (Comeback & { readonly successor: JsonObject }) | undefined {
+  if (!isClaim(before) || now === undefined || isGoing(now) || isSameObject(before, now)) return undefined
+  const data = dataOf(before, world)
+  if (data.kind !== 'kept') return undefined
+  const present = stringIn(now, 'spec', 'volumeName')
+  const isReplaced = present !== '' && present !== stringIn(before, 'spec', 'volumeName')
+  const note = isReplaced ? `${data.note}; its Pods start anew, and its present volume ${present} is set aside` : data.note
+  return { object: now, uid: uidOf(before), data, successor: now, note }
+}
+
 /** Plans to take changes back. */
-export function planUndo(states: readonly ObjectStates[], { volume, isThere }: UndoView, isForced: boolean): UndoPlan {
+export function planUndo(states: readonly ObjectStates[], view: UndoView, isForced: boolean): UndoPlan {
   const gone: JsonObject[] = []
   const revisions: Revision[] = []
   const removals: JsonObject[] = []
   const conflicts: Conflict[] = []
   const going: JsonObject[] = []
+  const refilled: Comeback[] = []
   for (const state of states) {
     const { before, after, now, since } = state
-    if (now !== undefined && isGoing(now)) {
+    if (followsItsClaim(state)) continue
+    const remade = remadeWithoutData(state, view)
+    if (remade !== undefined) {
+      // One that asks for this very volume was made by an undo that broke off. Any other may be somebody else's.
+      const asksForIt = stringIn(before, 'spec', 'volumeName') === stringIn(now, 'spec', 'volumeName')
+      if (asksForIt || isForced) refilled.push(remade)
+      else conflicts.push({ object: remade.successor, why: 'it was made again without its data, which is still kept' })
+    } else if (now !== undefined && isGoing(now)) {
       if (before !== undefined) going.push(now)
     } else if (now === undefined) {
       if (before === undefined) continue
@@ -121,5 +189,6 @@ export function planUndo(states: readonly ObjectStates[], { volume, isThere }: U
     } else if (isForced || (isSameObject(after, now) && since === undefined)) removals.push(now)
     else if (after !== undefined) conflicts.push({ object: now, why: since ?? 'it was deleted and made again since' })
   }
-  return { ...planReturn(isForced ? gone : withTheirOwners(gone, isThere), volume), revisions, removals: inOrder(removals).toReversed(), conflicts, going }
+  const { returns, left } = planComebacks(isForced ? gone : withTheirOwners(gone, view.isThere), view, going)
+  return { returns: [...refilled, ...returns], left, revisions, removals: inOrder(removals).toReversed(), conflicts, going }
 }

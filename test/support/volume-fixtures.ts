@@ -1,6 +1,7 @@
 // Claims, volumes and classes for tests, with everything that a test does not care about filled in.
 import type { Node, PersistentVolume, PersistentVolumeClaim, PersistentVolumeClaimSpec, PersistentVolumeSpec, Pod } from '../../node/objects/generated/core-v1.ts'
 import type { StorageClass } from '../../node/objects/generated/storage-v1.ts'
+import { type FolderReport, folderReportAnnotation, folderReportText } from '../../node/objects/volumes/deleted.ts'
 import type { VolumeState } from '../../node/scheduler/volumes.ts'
 
 /** A scheduler's picture without any volume. */
@@ -36,3 +37,10 @@ export const makeUser = (claimName: string, nodeName?: string, name = 'web'): Po
   metadata: { name, namespace: 'default', uid: `uid-${name}` },
   spec: { nodeName, containers: [{ name: 'c', image: 'i' }], volumes: [{ name: 'v', persistentVolumeClaim: { claimName } }] },
 })
+
+/** A Node whose peer says this of its folders. */
+export function reportingNode(name: string, report: Partial<FolderReport>, more: Parameters<typeof makeNode>[1] = {}): Node {
+  const node = makeNode(name, more)
+  const text = folderReportText({ sizes: new Map(), deleted: [], journalSinceMs: undefined, ...report })
+  return text === undefined ? node : { ...node, metadata: { ...node.metadata, annotations: { ...node.metadata.annotations, [folderReportAnnotation]: text } } }
+}

@@ -16,7 +16,7 @@ export async function runUndeploy(context: CliContext, name: string | undefined,
     const doomed = flags['volumes'] === true ? objects.filter(isVolume).map(({ metadata }) => metadata.name) : []
     connection.say(`taking ${namespace} out of ${connection.server}`)
     if (doomed.length > 0) {
-      context.err(`The data in these volumes will be gone for good: ${doomed.join(', ')}.`)
+      context.err(`These volumes will be deleted with their data: ${doomed.join(', ')}. \`shoal undo\` brings it back only while the disks have room to keep it.`)
       if (!await confirmed(flags, 'undeploy --volumes', namespace)) return 1
     }
     const kept = await undeploy(namespace, doomed, connection)

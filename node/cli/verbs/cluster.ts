@@ -11,6 +11,7 @@ import { sizeText } from '../sizes.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import { table } from '../table.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
+import { complaintLines, volumeLines } from '../volume-words.ts'
 import { renewOwn, sayMadeAnew } from './keys.ts'
 import { moveVolumesOff } from './replacing/following.ts'
 
@@ -64,6 +65,7 @@ function show(status: ClusterStatus, isVerbose: boolean): readonly string[] {
     ...table([['PEER', 'ROLE', 'STATE', 'LAG', 'ADDRESS', 'RUNTIME', 'PID'], ...rows]),
     ...showPaths(status, isVerbose),
     ...(status.sharedApi === undefined ? [] : ['', `the API of whichever peer lives: ${status.sharedApi}`]),
+    ...(status.volumes === undefined ? [] : ['', ...volumeLines(status.volumes, isVerbose), ...complaintLines(status.volumes)]),
     ...(status.backup === undefined ? [] : ['', describeBackup(status.backup)]),
     ...(status.rotation === undefined ? [] : ['', describeRotation(status.rotation)]),
     ...(status.journal === undefined ? [] : ['', journalWords(status.journal)]),
@@ -81,8 +83,8 @@ function showGuests(status: ClusterStatus): readonly string[] {
 
 export const statusVerb: Verb = {
   usage: 'status',
-  summary: 'peers, leader, voters, lag, the paths between machines, works and where they run',
-  flags: [['--json', 'as JSON'], ['--watch', 'again every second'], ['--verbose', 'also all paths of a large cluster, and which peers could be guests'], ...targetFlags],
+  summary: 'peers, leader, voters, lag, the paths between machines, volumes and their copies, works and where they run',
+  flags: [['--json', 'as JSON'], ['--watch', 'again every second'], ['--verbose', 'also all paths and volumes of a large cluster, and which peers could be guests'], ...targetFlags],
   examples: ['shoal status', 'shoal status --json'],
   run: async (context, _args, flags) => {
     for (;;) {

@@ -31,6 +31,7 @@ import { upgradeVerb } from './upgrade.ts'
 import { replacingVerbs } from './replacing/verbs.ts'
 import { volumeBackupVerb, volumeRestoreVerb } from './volume-backup.ts'
 import { volumeAbandonVerb, volumeListVerb } from './volume.ts'
+import { volumeDeletedVerb, volumePurgeVerb } from './volumes/deleted.ts'
 import { acmeVerbs } from './web/acme.ts'
 import { ingressVerb } from './web/ingress.ts'
 import { whyVerb } from './why.ts'
@@ -38,5 +39,5 @@ import { whyVerb } from './why.ts'
 export const verbs: readonly Verb[] = [
   upVerb, demoVerb, downVerb, addVerb, deployVerb, undeployVerb, installVerb, useProxyVerb, bundleVerb, upgradeVerb, initVerb, joinVerb, leaveVerb, peerRemoveVerb, peerTrustVerb, overlayVerb, doctorVerb, whyVerb, logsVerb, recoverVerb, keysRotateVerb, backupVerb, restoreVerb, diffVerb, undoVerb, tokenCreateVerb, tokenListVerb, tokenDeleteVerb, statusVerb, dashboardVerb, kubeconfigVerb,
   ...userVerbs, ...oidcVerbs, ...auditVerbs,
-  ...acmeVerbs, ingressVerb, volumeListVerb, ...replacingVerbs, volumeBackupVerb, volumeRestoreVerb, volumeAbandonVerb, imageLoadVerb, simVerb, benchVerb, completionVerb(() => verbs), machineVerb, daemonVerb, yardVerb, relayVerb, whereVerb, stateVerb, runtimeConfigVerb, pauseImageVerb, linkVerb,
+  ...acmeVerbs, ingressVerb, volumeListVerb, ...replacingVerbs, volumeBackupVerb, volumeRestoreVerb, volumeAbandonVerb, volumeDeletedVerb, volumePurgeVerb, imageLoadVerb, simVerb, benchVerb, completionVerb(() => verbs), machineVerb, daemonVerb, yardVerb, relayVerb, whereVerb, stateVerb, runtimeConfigVerb, pauseImageVerb, linkVerb,
 ]

@@ -17,13 +17,17 @@ type ExamineNetwork = () => Promise<DoctorReport['findings']>
 /** What is known of the tunnel and the machine's networks. */
 type Located = Pick<Location, 'examine' | 'paths'>
 
+/** Adds what only a full peer knows. */
+type Complete = (report: DoctorReport) => Promise<DoctorReport>
+
 /** The routes of `shoal doctor`, of the paths between machines, and of taking a newer incarnation: every machine has them. */
-export function doctorRoutes({ survivors }: Pick<Peer, 'survivors'>, network: ExamineNetwork = () => Promise.resolve([]), location?: Located): ControlRoutes {
+export function doctorRoutes({ survivors }: Pick<Peer, 'survivors'>, network: ExamineNetwork = () => Promise.resolve([]), location?: Located, complete?: Complete): ControlRoutes {
   return {
     'GET /doctor': async (): Promise<DoctorReport> => {
       const [{ findings, views }, more, below] = await Promise.all([survivors.examine(), network(), location?.examine()])
-      const all = [...below?.findings ?? [], ...findings, ...more]
-      return { ...below, findings: all.sort((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')), views }
+      const own = { ...below, findings: [...below?.findings ?? [], ...findings, ...more], views }
+      const report = await complete?.(own) ?? own
+      return { ...report, findings: report.findings.toSorted((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')) }
     },
     'GET /paths': async () => ({ paths: await location?.paths() }),
     'POST /rejoin': () => {
@@ -34,10 +38,10 @@ export function doctorRoutes({ survivors }: Pick<Peer, 'survivors'>, network: Ex
 }
 
 /** The same with those of `shoal recover`. */
-export function survivorRoutes(peer: Pick<Peer, 'survivors' | 'keys'>, clock: Clock, network?: ExamineNetwork, location?: Located): ControlRoutes {
+export function survivorRoutes(peer: Pick<Peer, 'survivors' | 'keys'>, clock: Clock, network?: ExamineNetwork, location?: Located, complete?: Complete): ControlRoutes {
   const { survivors, keys } = peer
   return {
-    ...doctorRoutes(peer, network, location),
+    ...doctorRoutes(peer, network, location, complete),
     'GET /recovery': async () => preview(await survivors.plan(), keys.signers(), clock.wallMs()),
     'POST /recovery': async ({ body }) => ({ chosen: (await survivors.recover(Number(fieldOf(await body(), 'incarnation') ?? 0))).name }),
     'POST /keys': async () => {

@@ -1,6 +1,8 @@
-// Looks after the folders of volumes that Shoal made, on the peer that has them: fills those that begin as copies (copier.ts), and removes those
-// that are being deleted, after which it lets go of the volume. It follows the volumes in the local copy and acts only on those of this peer whose policy is Delete and that no claim
-// has; whether a volume is to be deleted was decided elsewhere, by the log.
+// Looks after the folders of volumes that Shoal made, on the peer that has them: fills those that begin as copies (copier.ts), and sets
+// those that are being deleted aside for `shoal undo` (kept/) or removes them, after which it lets go of the volume. It follows the volumes in
+// the local copy and acts only on those of this peer whose policy is Delete and that no claim has; whether a volume is to be deleted was
+// decided elsewhere, by the log.
+import { join } from 'node:path'
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { Startable } from '../../base/lifecycle.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -17,16 +19,22 @@ import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { failureCode } from '../../platform/failures.ts'
 import { reclaimRetryMs } from '../limits.ts'
-import { fillVolume, isToFill } from './copier.ts'
+import { type CopierDeps, fillVolume, isToFill } from './copier.ts'
+import { FolderKeeper, type UndoReach } from './kept/folder-keeper.ts'
 import { ownFolder } from './local-path.ts'
 import { removeUnmounted } from './mount-table.ts'
+import type { ReadyVolumes } from './ready-volumes.ts'
 
-export interface ReclaimerDeps {
+export interface ReclaimerDeps extends Pick<CopierDeps, 'instants'> {
+  /** Without it nothing is said on the Node, and kept folders go only when the disk is short. */
+  readonly undoReach?: UndoReach
   /** As somebody who may read all volumes and write their finalizers. */
   readonly transport: Transport
   readonly clock: Clock
   readonly logger: Logger
   readonly recorder: EventRecorder
+  /** The volumes that Pods have now. */
+  readonly ready: Pick<ReadyVolumes, 'list'>
 }
 
 export interface ReclaimerOptions {
@@ -46,6 +54,7 @@ export class Reclaimer implements Startable {
   readonly #options: ReclaimerOptions
   readonly #client: Client
   readonly #volumes: Informer<PersistentVolume>
+  readonly #keeper: FolderKeeper
   readonly #running = new Map<string, Promise<void>>()
   #retry: Timer | undefined
   #stopped = true
@@ -55,6 +64,9 @@ export class Reclaimer implements Startable {
     this.#options = options
     this.#client = createClient(deps.transport)
     this.#volumes = new Informer({ ...deps, client: this.#client }, persistentVolumes, { fromLocalCopy: true })
+    const isUsed = (volume: string): boolean => deps.ready.list().some(({ path }) => path === join(options.volumesDirectory, volume))
+    const reach = deps.undoReach ?? { nodes: () => [], journalSinceMs: () => undefined }
+    this.#keeper = new FolderKeeper({ ...deps, ...reach, client: this.#client, volumes: this.#volumes.cache, isUsed }, options)
   }
 
   start(): Promise<void> {
@@ -70,14 +82,27 @@ export class Reclaimer implements Startable {
     this.#stopped = true
     this.#retry?.cancel()
     await this.#volumes.stop()
-    await Promise.all(this.#running.values())
+    await Promise.all([this.#keeper.stop(), ...this.#running.values()])
+  }
+
+  /** Looks after sizes and kept folders, in the background. */
+  look(): void {
+    if (!this.#stopped && this.#volumes.hasSynced()) this.#keeper.look()
+  }
+
+  /**
+   * Removes the oldest folders of deleted volumes while their disk is short, and at least one if the caller knows that it is. Answers
+   * whether it removed any.
+   */
+  async makeRoom(isKnownShort = false): Promise<boolean> {
+    return !this.#stopped && this.#volumes.hasSynced() && await this.#keeper.makeRoom(isKnownShort)
   }
 
   #consider(volume: PersistentVolume): void {
     const name = volume.metadata.name ?? ''
     const { nodeName, volumesDirectory } = this.#options
     if (this.#stopped || this.#running.has(name) || !(isToReclaim(volume, nodeName) || isToFill(volume, nodeName))) return
-    const act = isToFill(volume, nodeName) ? fillVolume({ clock: this.#deps.clock, client: this.#client }, volume, volumesDirectory) : this.#reclaim(volume)
+    const act = isToFill(volume, nodeName) ? fillVolume({ ...this.#deps, client: this.#client }, volume, volumesDirectory) : this.#reclaim(volume)
     const work = act.catch((error: unknown) => this.#failed(volume, error)).finally(() => {
       this.#running.delete(name)
       // The controller lets go of the volume at the same time: what came meanwhile was not looked at.
@@ -89,14 +114,15 @@ export class Reclaimer implements Startable {
 
   async #reclaim(volume: PersistentVolume): Promise<void> {
     const { name = '', uid, resourceVersion } = volume.metadata
-    await removeUnmounted(ownFolder(this.#options.volumesDirectory, volume))
+    const isKept = await this.#keeper.keep(volume)
+    if (!isKept) await removeUnmounted(ownFolder(this.#options.volumesDirectory, volume))
     const finalizers = (volume.metadata.finalizers ?? []).filter((one) => one !== folderFinalizer)
     try {
       await this.#client.resource(persistentVolumes).patch(name, undefined, { metadata: { uid, resourceVersion, finalizers } })
     } catch (error) {
       if (!isNotFound(error)) throw error
     }
-    this.#deps.logger.info('the folder of a volume was removed', { volume: name })
+    this.#deps.logger.info('a volume was deleted', { volume: name, isKept })
   }
 
   /** A newer version of the volume, or the next round, brings it back here. */

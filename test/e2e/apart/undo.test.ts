@@ -1,7 +1,8 @@
-// Somebody deletes a namespace of a real cluster, and one command brings it back: programs run again, and data on volumes that were kept is there.
+// Somebody deletes a namespace of a real cluster, and one command brings it back: programs run again, and the data of its volumes is there, unless it was purged.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { PersistentVolumeClaim } from '../../../node/objects/generated/core-v1.ts'
 import { report, TestCluster } from '../../support/cluster.ts'
+import { eventually } from '../../support/eventually.ts'
 
 const shop = `
 apiVersion: storage.k8s.io/v1
@@ -42,9 +43,10 @@ spec:
     metadata: {labels: {app: db}}
     spec:
       terminationGracePeriodSeconds: 1
-      containers: [{name: db, image: busybox, imagePullPolicy: IfNotPresent, command: [sh, -c, 'hostname >> /kept/log; date +%s%N >> /lost/log; exec httpd -f -p 8080'], volumeMounts: [{name: kept, mountPath: /kept}, {name: lost, mountPath: /lost}]}]
+      containers: [{name: db, image: busybox, imagePullPolicy: IfNotPresent, command: [sh, -c, 'hostname | tee -a /plain/log >> /kept/log; date +%s%N >> /lost/log; exec httpd -f -p 8080'], volumeMounts: [{name: kept, mountPath: /kept}, {name: lost, mountPath: /lost}, {name: plain, mountPath: /plain}]}]
   volumeClaimTemplates:
   - {metadata: {name: kept}, spec: {storageClassName: kept, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}
+  - {metadata: {name: plain}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}
   - {metadata: {name: lost}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}
 `
 
@@ -71,6 +73,8 @@ describe('e2e / undo', function () {
     await run()
     const before = await cluster.get<PersistentVolumeClaim>('pvc', 'kept-db-0', '-n', 'shop')
     await kubectl('delete', 'namespace', 'shop')
+    await eventually('both deleted volumes are listed', async () => /(shop\/(lost|plain)-db-0[^]*){2}/.test((await cluster.shoal('volume', 'deleted')).stdout))
+    match((await cluster.shoal('volume', 'purge', 'shop/lost-db-0', '--yes')).stdout, /deletes 1 volume/)
     const startMs = performance.now()
 
     const told = await cluster.shoal('diff', '--since', '10m', '--peer', '2')
@@ -79,12 +83,14 @@ describe('e2e / undo', function () {
     // Each peer has a journal of its own.
     const undone = await cluster.shoal('undo', '--yes', '--peer', '3')
     equal(undone.status, 0, undone.stdout + undone.stderr)
-    match(undone.stdout, /created PersistentVolumeClaim shop\/lost-db-0 \(its data was deleted with its volume: it begins empty\)/)
+    match(undone.stdout, /created PersistentVolumeClaim shop\/lost-db-0 \(\S+ has not kept its data: it begins empty\)/)
+    match(undone.stdout, /created PersistentVolumeClaim shop\/plain-db-0 \(with its data, which \S+ has kept\)/)
     await run()
     report('undone until everything runs again', startMs)
     const after = await cluster.get<PersistentVolumeClaim>('pvc', 'kept-db-0', '-n', 'shop')
     deepEqual([after.spec?.volumeName, after.status?.phase], [before.spec?.volumeName, 'Bound'])
-    deepEqual([await lines('kept'), await lines('lost')], [2, 1])
+    deepEqual([await lines('kept'), await lines('plain'), await lines('lost')], [2, 2, 1])
+    await eventually('status has the size of a volume', async () => /shop\/plain-db-0 +\S+ +\d+ kB +none/.test((await cluster.shoal('status')).stdout))
     match(await kubectl('logs', '-n', 'shop', 'deployment/web'), /hello/)
     const { journal } = JSON.parse((await cluster.shoal('status', '--json')).stdout)
     deepEqual([typeof journal.since, journal.mostBytes], ['string', 64 * 1024 * 1024])

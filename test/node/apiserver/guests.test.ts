@@ -241,7 +241,7 @@ describe('apiserver / guests', () => {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-guest-'))
     mkdirSync(join(folder, 'volume-own'))
     const transport = fixture.server.transport(ant)
-    const reclaimer = new Reclaimer({ transport, clock: systemClock(), logger: silentLogger, recorder: { event: () => undefined } }, { nodeName: 'ant', volumesDirectory: folder })
+    const reclaimer = new Reclaimer({ transport, clock: systemClock(), logger: silentLogger, recorder: { event: () => undefined }, ready: { list: () => [] } }, { nodeName: 'ant', volumesDirectory: folder })
     try {
       await reclaimer.start()
       const volume = volumeOn('ant', 'volume-own', 'near')

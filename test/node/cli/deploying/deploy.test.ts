@@ -121,7 +121,7 @@ describe('cli / deploying / deploy', function () {
     bench.write('compose.yaml', 'services: { db: { image: one, volumes: ["data:/data"] } }\nvolumes: { data: }')
     equal((await shoal('deploy', bench.folder)).status, 0)
     match((await shoal('deploy', 'two', '-p', bench.namespace)).err, /other services, which would all be removed: db[^]*or --yes/)
-    match((await shoal('undeploy', bench.namespace, '--volumes')).err, /gone for good: data[^]*or --yes/)
+    match((await shoal('undeploy', bench.namespace, '--volumes')).err, /deleted with their data: data[^]*or --yes/)
     deepEqual(await bench.running(), ['db:one'])
     equal((await shoal('undeploy', bench.namespace, '--volumes', '--yes')).status, 0)
     deepEqual(await bench.keys(), [])

@@ -26,7 +26,7 @@ describe('kubelet / volumes / reclaimer', () => {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-reclaim-'))
     const api = new FakeApi()
     const events: string[] = []
-    const reclaimer = new Reclaimer({ transport: api, clock: api.clock, logger: silentLogger, recorder: { event: (_, type, reason) => events.push(`${type} ${reason}`) } }, { nodeName: 'n1', volumesDirectory: folder })
+    const reclaimer = new Reclaimer({ transport: api, clock: api.clock, logger: silentLogger, recorder: { event: (_, type, reason) => events.push(`${type} ${reason}`) }, ready: { list: () => [] } }, { nodeName: 'n1', volumesDirectory: folder })
     try {
       for (const name of ['first', 'second', 'theirs']) {
         mkdirSync(join(folder, name))

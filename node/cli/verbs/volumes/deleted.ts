@@ -1,0 +1,67 @@
+// The verbs about the data that peers keep of deleted volumes, for `shoal undo`: to see it, and to delete it for good.
+import type { DeletedVolumeStatus } from '../../../base/volume-status.ts'
+import { shortDuration } from '../../../objects/times.ts'
+import { confirmed } from '../../confirming.ts'
+import { badArgument } from '../../errors.ts'
+import { table } from '../../table.ts'
+import { askDaemon, targetFlags } from '../../target.ts'
+import type { CliContext, Flags, Verb } from '../../verb.ts'
+import { countWords, sizeCell } from '../../volume-words.ts'
+
+const nothingKept = 'No data of deleted volumes is kept.'
+
+async function deletedOf(context: CliContext, flags: Flags): Promise<readonly DeletedVolumeStatus[]> {
+  return (await askDaemon<{ readonly deleted: readonly DeletedVolumeStatus[] }>(context, flags, { path: '/volumes/deleted' })).deleted
+}
+
+function deletedTable(deleted: readonly DeletedVolumeStatus[]): readonly string[] {
+  const rows = deleted.map(({ claim, peer, isPeerAway, sizeBytes, ageMs, volume }) =>
+    [claim, isPeerAway ? `${peer} (gone)` : peer, sizeCell(sizeBytes), `${shortDuration(ageMs)} ago`, volume])
+  return table([['CLAIM', 'PEER', 'SIZE', 'DELETED', 'VOLUME'], ...rows])
+}
+
+/** Those that a person means by a claim, by a volume, or by `namespace/` for all of a namespace. */
+function meant(deleted: readonly DeletedVolumeStatus[], what: string): readonly DeletedVolumeStatus[] {
+  return deleted.filter(({ claim, volume }) => claim === what || volume === what || (what.endsWith('/') && claim.startsWith(what)))
+}
+
+export const volumeDeletedVerb: Verb = {
+  usage: 'volume deleted',
+  summary: 'the data of deleted claims that `shoal undo` can still bring back',
+  flags: [['--json', 'as JSON'], ...targetFlags],
+  examples: ['shoal volume deleted'],
+  run: async (context, _args, flags) => {
+    const deleted = await deletedOf(context, flags)
+    if (flags['json'] === true) context.out(JSON.stringify(deleted, null, 2))
+    else if (deleted.length === 0) context.out(nothingKept)
+    else for (const line of [...deletedTable(deleted), '', '`shoal undo` brings a claim back with its data; `shoal volume purge` deletes the data for good.']) context.out(line)
+    return 0
+  },
+}
+
+export const volumePurgeVerb: Verb = {
+  usage: 'volume purge [claim]',
+  summary: 'delete for good what is kept of a deleted claim or volume, or of all claims of a namespace (shop/)',
+  flags: [['--all', 'of all deleted claims'], ['--yes', 'do not ask'], ...targetFlags],
+  examples: ['shoal volume purge shop/data-db-0', 'shoal volume purge shop/', 'shoal volume purge --all'],
+  run: async (context, [what], flags) => {
+    if ((what === undefined) !== (flags['all'] === true)) throw badArgument.make({ argument: what ?? 'volume purge', expected: 'either <namespace>/<claim> or --all' })
+    const deleted = await deletedOf(context, flags)
+    const doomed = what === undefined ? deleted : meant(deleted, what)
+    if (doomed.length === 0) {
+      if (what !== undefined) throw badArgument.make({ argument: what, expected: 'a claim or volume that `shoal volume deleted` lists' })
+      context.out(nothingKept)
+      return 0
+    }
+    for (const line of [...deletedTable(doomed), '', 'This data is deleted for good: `shoal undo` then brings these claims back empty.']) context.out(line)
+    if (!(await confirmed(flags, 'volume purge', 'purge'))) {
+      context.out('Nothing was done.')
+      return 1
+    }
+    for (const [peer, own] of Map.groupBy(doomed, (one) => one.peer)) {
+      await askDaemon(context, flags, { method: 'POST', path: '/volumes/purge', body: { peer, keys: own.map(({ key }) => key) } })
+      context.out(`${peer} deletes ${countWords(own, 'volume')} ${own.some(({ isPeerAway }) => isPeerAway) ? 'as soon as it is back' : 'now'}.`)
+    }
+    return 0
+  },
+}
