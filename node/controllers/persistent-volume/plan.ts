@@ -6,8 +6,9 @@ import type { StorageClass } from '../../objects/generated/storage-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { compareQuantities, quantity } from '../../objects/quantity.ts'
 import { boundByController, claimProtection, storageProvisioner } from '../../objects/volumes/annotations.ts'
-import { isOwnVolume } from '../../objects/volumes/classes.ts'
+import { isOwnVolume, ownProvisioner } from '../../objects/volumes/classes.ts'
 import { attributesClassOf, bestVolume, classNameOf, isBound, isDelayed, isMeantFor, mismatch, selectedNodeOf } from '../../objects/volumes/matching.ts'
+import { awaitedBy, inPlaceOf, restoredName, restoringFrom } from '../../objects/volumes/restoring.ts'
 import { planLoss } from './loss.ts'
 import { planProvisioning } from './provisioning.ts'
 import { type ClaimPlan, type Tell, warn } from './types.ts'
@@ -107,6 +108,8 @@ function bindTo(claim: PersistentVolumeClaim, volume: PersistentVolume, chosen: 
 
 function planUnbound(view: ClaimView): ClaimPlan {
   const { claim, storageClass, defaultClass, meant, free, users } = view
+  const awaited = awaitedBy(claim)
+  if (awaited !== undefined) return planRestored(view, awaited)
   const isWaiting = isDelayed(storageClass) && selectedNodeOf(claim) === undefined
   const volume = bestVolume(claim, [...meant, ...free], { onlyMeant: isDelayed(storageClass) })
   if (volume !== undefined) return bindTo(claim, volume, true)
@@ -128,6 +131,24 @@ function planUnbound(view: ClaimView): ClaimPlan {
     case 'later': return pending(warn('ProvisioningFailed', `failed to provision volume with StorageClass "${className}": ${made.reason}`))
     case 'others': return leaveTo(view, storageClass.provisioner)
   }
+}
+
+/** A claim from a backup takes no volume but the one that is filled with its data. One that no Pod had is given a Node by the restore. */
+function planRestored(view: ClaimView, awaited: string): ClaimPlan {
+  const { claim, meant, storageClass, users } = view
+  const named = (name: string): PersistentVolume | undefined => meant.find(({ metadata }) => metadata.name === name)
+  const pending = (tell: Tell): ClaimPlan => withStatus(claim, { phase: 'Pending' }, tell)
+  const made = named(restoredName(awaited))
+  if (made !== undefined) return bindTo(claim, made, true)
+  const placeholder = named(awaited)
+  const missing = `waiting for the PersistentVolume ${awaited}, which names its data in the backup; without the annotation ${restoringFrom} it begins empty`
+  if (placeholder === undefined) return pending(inform('WaitForRestore', missing))
+  if (storageClass === undefined) return pending(warn('ProvisioningFailed', `storageclass.storage.k8s.io "${classNameOf(claim)}" not found`))
+  if (isDelayed(storageClass) && selectedNodeOf(claim) === undefined) return pending(waiting(users))
+  const next = planProvisioning(view, storageClass, restoredName(awaited))
+  if (next.kind === 'volume') return { step: { kind: 'provision', volume: inPlaceOf(placeholder, next.volume) } }
+  if (next.kind === 'elsewhere') return { step: { kind: 'unselect' }, tell: warn('ProvisioningFailed', next.reason) }
+  return pending(warn('ProvisioningFailed', 'reason' in next ? next.reason : `its data comes from a backup only into a class of ${ownProvisioner}`))
 }
 
 function waiting(users: readonly Pod[]): Tell {

@@ -30,8 +30,8 @@ export interface ProvisioningView {
 
 const directoryOf = (node: Node): string | undefined => node.metadata.annotations?.[volumesDirectory]
 
-/** The volume to make, or why there is none. */
-export function planProvisioning(view: ProvisioningView, storageClass: StorageClass): Provisioning {
+/** The volume to make, or why there is none. Without `name` it is named after the claim. */
+export function planProvisioning(view: ProvisioningView, storageClass: StorageClass, name?: string): Provisioning {
   const { claim, nodes } = view
   const { provisioner } = storageClass
   if (provisioner.startsWith('kubernetes.io/')) return { kind: 'never', reason: `no volume plugin matched name: ${provisioner}` }
@@ -43,13 +43,13 @@ export function planProvisioning(view: ProvisioningView, storageClass: StorageCl
   const chosen = selectedNodeOf(claim)
   if (chosen === undefined) {
     const node = emptiest(view, storageClass)
-    return node === undefined ? { kind: 'later', reason: 'no Ready peer can have the volume' } : { kind: 'volume', volume: volumeFor(claim, storageClass, node) }
+    return node === undefined ? { kind: 'later', reason: 'no Ready peer can have the volume' } : { kind: 'volume', volume: volumeFor(claim, storageClass, node, name) }
   }
   const node = nodes.find((one) => one.metadata.name === chosen)
   if (node === undefined) return { kind: 'elsewhere', reason: `failed to get target node: node "${chosen}" not found` }
   if (isUnreachable(node)) return { kind: 'elsewhere', reason: `the peer ${chosen}, chosen for the volume, is gone; another one is chosen` }
   if (directoryOf(node) === undefined) return { kind: 'later', reason: `the peer ${chosen} runs a Shoal that makes no volumes: upgrade it` }
-  return { kind: 'volume', volume: volumeFor(claim, storageClass, node) }
+  return { kind: 'volume', volume: volumeFor(claim, storageClass, node, name) }
 }
 
 function emptiest({ nodes, volumesOn }: ProvisioningView, storageClass: StorageClass): Node | undefined {

@@ -13,7 +13,7 @@ import { isUnreachable } from '../../../objects/pods/tolerations.ts'
 import { abandonVolume } from '../../../objects/volumes/annotations.ts'
 import { claimKeysOf, lastingClaimKeysOf } from '../../../objects/volumes/claims.ts'
 import { isOwnVolume } from '../../../objects/volumes/classes.ts'
-import { copiesLevel, type CopySettings, copySettingsOf } from '../../../objects/volumes/copies/settings.ts'
+import { copiesLevel, copySettingsOf } from '../../../objects/volumes/copies/settings.ts'
 import { classNameOf, isBound } from '../../../objects/volumes/matching.ts'
 import { moveFinalizer } from '../../../objects/volumes/replacing/annotations.ts'
 import { type ControllerDeps, settled } from '../../controller.ts'
@@ -78,13 +78,12 @@ export class Replacer {
   /** Takes the volume's next step; false if it has none that is about a replacement. */
   async volume(volume: PersistentVolume, known: PersistentVolumeClaim | undefined): Promise<boolean> {
     const nowMs = this.#deps.clock.wallMs()
-    const wantsCopies = known !== undefined && this.#settingsOf(known) !== undefined
-    const supposed = planLeftVolume({ volume, claim: known, wantsCopies, nowMs })
+    const supposed = planLeftVolume({ volume, claim: known, nowMs })
     if (supposed?.step === undefined) return supposed !== undefined
     // Our copy of the claims may be older than that of the volumes.
     const { name = '', namespace } = volume.spec?.claimRef ?? {}
     const claim = await this.#deps.client.resource(claimType).get(name, namespace).catch(ifNotFound(undefined))
-    const step = planLeftVolume({ volume, claim, wantsCopies, nowMs })?.step
+    const step = planLeftVolume({ volume, claim, nowMs })?.step
     if (step !== undefined) await this.#take(step, claim)
     return true
   }
@@ -95,10 +94,6 @@ export class Replacer {
     const step = planPod(pod, claimKeysOf(pod).flatMap((key) => claims.cache.get(key) ?? []))
     if (step === 'end') await deleteObject(client, pods, pod)
     if (step === 'release') await setFinalizers(client, pods, pod, (pod.metadata.finalizers ?? []).filter((one) => one !== moveFinalizer))
-  }
-
-  #settingsOf(claim: PersistentVolumeClaim): CopySettings | undefined {
-    return copySettingsOf(claim, this.#deps.classes.cache.get(classNameOf(claim)))
   }
 
   #goneForMs(peer: string): number {
@@ -116,7 +111,7 @@ export class Replacer {
   }
 
   #viewOf(claim: PersistentVolumeClaim): AutomaticView | undefined {
-    const { claims, nodes, usersOf, clock, featureLevel } = this.#deps
+    const { claims, classes, nodes, usersOf, clock, featureLevel } = this.#deps
     const bound = this.#bound(claim)
     if (bound === undefined) return undefined
     const users = usersOf(keyOf(claim))
@@ -128,7 +123,7 @@ export class Replacer {
       nodes: nodes.cache.list(),
       nowMs: clock.wallMs(),
       featureLevel: featureLevel?.() ?? copiesLevel,
-      afterMs: (one) => this.#settingsOf(one)?.comeBackAfterMs,
+      afterMs: (one) => copySettingsOf(one, classes.cache.get(classNameOf(one)))?.comeBackAfterMs,
       goneForMs: (peer) => this.#goneForMs(peer),
     }
   }

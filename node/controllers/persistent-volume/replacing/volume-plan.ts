@@ -2,9 +2,8 @@
 // set aside or, after a move, deleted, and one that it never got is deleted. Pure; one write at a time.
 import { timestamp } from '../../../base/clock.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
-import { timeMs } from '../../../objects/times.ts'
 import { claimToRemake } from '../../../objects/volumes/annotations.ts'
-import { copiesOf, type Copy, fillAnnotation, fillingFrom, ownCopiesOf, sourcesOf } from '../../../objects/volumes/copies/copies.ts'
+import { copiesOf, type Copy, fillingFrom, sourcesOf } from '../../../objects/volumes/copies/copies.ts'
 import { requestAnnotation } from '../../../objects/volumes/copies/requests.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
 import { filling, isSetAside, moving, previousVolume, replacedBy, replaces, setAside } from '../../../objects/volumes/replacing/annotations.ts'
@@ -20,12 +19,8 @@ export interface LeftVolumeView {
   readonly volume: PersistentVolume
   /** The claim of the name that the volume names. */
   readonly claim: PersistentVolumeClaim | undefined
-  readonly wantsCopies: boolean
   readonly nowMs: number
 }
-
-/** For so long a volume with copies can still go back to those of the volume before it. */
-const sourcesKeptMs = 7 * 86_400_000
 
 /** What an attempt writes on the volume that the claim has. */
 const noMarks: AnnotationPatch = { [replacedBy]: null, [moving]: null, [requestAnnotation(mover)]: null }
@@ -51,8 +46,7 @@ export function planLeftVolume(view: LeftVolumeView): ReplacingPlan | undefined 
   return isAbandoned ? { step: { kind: 'volume', volume, annotations: { ...aside, [claimToRemake]: null }, claimUid: named.metadata.uid } } : undefined
 }
 
-function planOwned(view: LeftVolumeView, claim: PersistentVolumeClaim): ReplacingPlan | undefined {
-  const { volume, nowMs } = view
+function planOwned({ volume, nowMs }: LeftVolumeView, claim: PersistentVolumeClaim): ReplacingPlan | undefined {
   const { annotations = {} } = volume.metadata
   const writing = (changes: AnnotationPatch): ReplacingPlan => ({ step: { kind: 'volume', volume, annotations: changes } })
   if (isSetAside(volume)) return writing({ [setAside]: null })
@@ -60,7 +54,6 @@ function planOwned(view: LeftVolumeView, claim: PersistentVolumeClaim): Replacin
   if (answer?.state === 'filled') {
     return writing({ ...fillingFrom(usefulSources(volume, answer.copy)), [replaces]: null, [filling]: null, [copiedAt]: timestamp(nowMs) })
   }
-  if (isDoneWithSources(view)) return writing({ [fillAnnotation]: null })
   const isMarked = annotations[replacedBy] !== undefined || moveRequestOf(volume) !== undefined
   return isMarked && runningOf(claim) === undefined ? writing(noMarks) : undefined
 }
@@ -70,12 +63,4 @@ function usefulSources(volume: PersistentVolume, used: Copy): readonly Copy[] {
   const sources = sourcesOf(volume)
   const first = sources.findIndex((copy) => instantOf(copy) === instantOf(used))
   return sources.slice(first).filter(({ holder }) => holder !== homeOf(volume))
-}
-
-/** Copies stay on their holders for as long as a volume names them. */
-function isDoneWithSources({ volume, wantsCopies, nowMs }: LeftVolumeView): boolean {
-  const { annotations = {} } = volume.metadata
-  const filledMs = timeMs(annotations[copiedAt])
-  if (annotations[fillAnnotation] === undefined || filledMs === undefined) return false
-  return !wantsCopies || (ownCopiesOf(volume).length > 0 && Math.abs(nowMs - filledMs) > sourcesKeptMs)
 }
