@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { VolumeContents } from '../../../../node/kubelet/volumes/contents.ts'
-import { InstantBench } from '../../../support/instant-bench.ts'
+import { InstantBench } from '../../../support/instant/bench.ts'
 
 describe('kubelet / volumes / contents', () => {
   let root: string
