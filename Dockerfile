@@ -5,7 +5,7 @@ ARG BASE=node:24-bookworm-slim
 FROM ${BASE} AS packages
 RUN apt-get update \
  && apt-get install -y --no-install-recommends ca-certificates containerd runc containernetworking-plugins nftables iproute2 socat conntrack busybox-static procps \
-    wireguard-tools wireguard-go \
+    wireguard-tools wireguard-go restic rsync \
  && mkdir -p /opt/shoal/packages && cd /opt/shoal/packages && apt-get download busybox-static && rm -rf /var/lib/apt/lists/*
 WORKDIR /opt/shoal
 COPY package.json package-lock.json ./

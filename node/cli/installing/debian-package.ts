@@ -27,7 +27,7 @@ const needed = ['containerd | containerd.io', 'runc | containerd.io', 'container
  * The launcher installs these at `shoal init`, `shoal join` and an upgrade. If the package depended on them or recommended them, apt would
  * fail to upgrade it without a network, and would bring the kernel that wireguard-tools recommends.
  */
-const forTunnel = ['wireguard-tools', 'wireguard-go'] as const
+const suggested = ['wireguard-tools', 'wireguard-go', 'natpmpc', 'miniupnpc', 'restic', 'rsync'] as const
 
 const scripts = ['preinst', 'postinst', 'prerm', 'postrm'] as const
 
@@ -41,7 +41,7 @@ Architecture: ${architecture}
 Maintainer: Shoal
 Installed-Size: ${sizeKiB}
 Depends: ${needed.join(', ')}
-Suggests: ${[...forTunnel, 'natpmpc', 'miniupnpc'].join(', ')}
+Suggests: ${suggested.join(', ')}
 Section: admin
 Priority: optional
 Description: Kubernetes without masters
