@@ -312,10 +312,10 @@ class Daemon {
     // Only now: the others suspect a peer that was killed until it speaks, and the rest takes longer to load than to be heard.
     const [{ runMember }] = await Promise.all([import('./daemon/member.ts'), this.#catchUp(peer, store)])
     logger.child('daemon').debug('the state is caught up')
-    const { api, objects } = this.#member = await runMember(deps, this.#options, address)
+    const { api, objects, copying } = this.#member = await runMember(deps, this.#options, address)
     // Clients and Pods are served now; none of them waits for these.
     const { runWorks } = await import('./works/run-works.ts')
-    await runWorks({ ...deps, ranges: location.network }, api, this.#options.apiPort, objects)
+    await runWorks({ ...deps, ranges: location.network, holders: async () => (await copying.station()).holders }, api, this.#options.apiPort, objects)
     settle(trim)
     const afterBurst = { rememberedMs: historyGoneMs, collected: () => void trimAfterBurst(logger.child('daemon')) }
     const tuning = [adaptHeapGrowth(clock, afterBurst), deferTurbofan(clock)]

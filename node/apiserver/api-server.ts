@@ -83,6 +83,7 @@ export interface ApiServerDeps {
   readonly mainWaitedMs?: () => number
   /** The release of Kubernetes that the cluster speaks now. */
   readonly release: () => Release
+  readonly featureLevel?: Rest['featureLevel']
   /** Whether a living peer runs the controllers, or the scheduler. */
   readonly isWorking: UnstoredDeps['isWorking']
   /** Where this peer keeps its audit log. Without it nothing is audited. */
@@ -243,6 +244,7 @@ function restOf(deps: ApiServerDeps, storage: Storage, options: ApiServerOptions
   const rbac = storedRbac({ storage, kinds })
   return {
     storage, kinds, rbac, clock: deps.clock, random: deps.random, ids: deps.ids, isGuest: deps.isGuest, release: deps.release,
+    featureLevel: deps.featureLevel,
     ranges: options.ranges ?? earlierNetwork,
     admission: { defaultTolerationSeconds: options.defaultTolerationSeconds },
   }

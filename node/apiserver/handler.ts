@@ -24,7 +24,7 @@ import { PodsByNode } from './access/pods-by-node.ts'
 import { patchObject } from './verbs/patching.ts'
 import { getObject, listObjects } from './verbs/reading.ts'
 import type { RequestInfo, ResourceRequest } from './request-info.ts'
-import { findObject } from './rest.ts'
+import { allObjects, findObject } from './rest.ts'
 import type { Rest } from './rest.ts'
 import { createReview, reviewOf } from './verbs/reviews.ts'
 import type { ServerPaths } from './documents/server-paths.ts'
@@ -73,7 +73,12 @@ export class Handler {
     this.#deps = deps
     const { rest } = deps
     const pods = new PodsByNode(rest)
-    this.#nodeView = { podsOn: (node) => pods.on(node), find: (group, resource, namespace, name) => findObject(rest, group, resource, namespace, name), isGuest: rest.isGuest }
+    this.#nodeView = {
+      podsOn: (node) => pods.on(node),
+      find: (group, resource, namespace, name) => findObject(rest, group, resource, namespace, name),
+      volumes: () => allObjects(rest, '', 'persistentvolumes'),
+      isGuest: rest.isGuest,
+    }
   }
 
   /** The Pods that are bound to a node, as this peer has them now. */

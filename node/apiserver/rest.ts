@@ -45,6 +45,8 @@ export interface Rest {
   readonly ranges: ObjectRanges
   /** The release of Kubernetes that the cluster speaks now. */
   readonly release: () => Release
+  /** The agreed feature level; above all that there are when absent. */
+  readonly featureLevel?: (() => number) | undefined
 }
 
 /** Whether a Node's machine is a guest of the cluster, by the agreed table. */
@@ -81,6 +83,7 @@ export function admissionWorld(rest: Rest): AdmissionWorld {
     ranges: rest.ranges,
     isGuest: rest.isGuest,
     release: rest.release,
+    featureLevel: () => rest.featureLevel?.() ?? Number.POSITIVE_INFINITY,
     find: (group, resource, namespace, name) => findObject(rest, group, resource, namespace, name),
     all: (group, resource, namespace) => allObjects(rest, group, resource, namespace),
     ofKind: (apiVersion, kind) => {

@@ -28,6 +28,8 @@ export interface ControllerDeps {
   readonly rootCa: string
   /** The `kid` of new service account tokens; those of other keys end before long. Undefined until it is known. */
   readonly tokenKeyId?: string | undefined
+  /** The agreed feature level. */
+  readonly featureLevel?: (() => number) | undefined
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
 }

@@ -79,3 +79,5 @@ export const volumeRetellMs = 900_000
 
 /** How often a disruption budget asks for the size of owners that no informer watches. */
 export const foreignScaleEveryMs = 30_000
+/** What waits for a higher feature level looks so often whether the cluster has reached it. */
+export const levelLookMs = 5_000

@@ -46,6 +46,8 @@ export interface ControllersDeps {
   readonly agreedTimeMs: () => number
   /** As in ControllerDeps. */
   readonly ranges?: ControllerDeps['ranges']
+  /** As in ControllerDeps. */
+  readonly featureLevel?: ControllerDeps['featureLevel']
   /** What other informers of this process hold. */
   readonly objects?: SharedObjects
   /** What a reconcile waits for if the thread has been busy for long. After a takeover there are thousands that ask nobody. */
@@ -85,6 +87,7 @@ class ControllersTerm implements Term {
     const parts: ControllerDeps = {
       client, clock, informers: this.#informers, membership: deps.membership, takeover: deps.takeover, agreedTimeMs: deps.agreedTimeMs,
       ranges: deps.ranges,
+      featureLevel: deps.featureLevel,
       refuses: deps.refuses ?? (() => Promise.resolve(false)),
       get rootCa() { return deps.rootCa },
       get tokenKeyId() { return deps.tokenKeyId },

@@ -6,13 +6,14 @@ import type { Clock } from '../base/clock.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Metrics } from '../base/metrics.ts'
-import type { Client } from '../client/client.ts'
+import { type Client, createClient } from '../client/client.ts'
 import { createEventRecorder } from '../client/event-recorder.ts'
 import type { Informers } from '../client/informers.ts'
-import { nodes as nodeType, services as serviceType } from '../client/resource-types.ts'
+import { nodes as nodeType, persistentVolumes, services as serviceType } from '../client/resource-types.ts'
 import { clusterNetworks } from '../objects/services/cluster-networks.ts'
 import { keepDirect } from '../platform/outside/route.ts'
 import type { Transport } from '../client/types.ts'
+import { Copying } from '../copies/on-demand.ts'
 import { refusedDeed } from '../identity/deeds.ts'
 import { listsImage, namesImage } from '../kubelet/images/names.ts'
 import { createKubelet } from '../kubelet/kubelet.ts'
@@ -81,13 +82,15 @@ export interface Machine {
   readonly upgrader: Upgrader
   readonly imagePeers: ImagePeers
   readonly imageKeeper: ImageKeeper
+  readonly copying: Copying
 }
 
 /** Archives of images on their way. */
 export const archivesDirectory = ({ dataDirectory }: Settings): string => join(dataDirectory, 'archives')
 
 /** Starts them; `address` is this machine's. */
-export async function runMachine({ clock, logger, metrics, random, store, journal, peer, location, run }: MemberDeps, options: Settings, address: string, api: MachineAccess): Promise<Machine> {
+export async function runMachine(deps: MemberDeps, options: Settings, address: string, api: MachineAccess): Promise<Machine> {
+  const { clock, logger, metrics, random, store, journal, peer, location, run } = deps
   const { file: { name, role } } = peer.identity
   const { informers, access } = api
   const { pods: clusterCidr, services, nodePorts } = location.network
@@ -115,7 +118,7 @@ export async function runMachine({ clock, logger, metrics, random, store, journa
   await run({ start: () => Promise.resolve(), stop: () => Promise.resolve(runtime.close()) })
   const imagePeers = new ImagePeers({ membership: fullPeers(peer), find: (node) => access.endpoint(node), self: name })
   const release = agreedRelease(store)
-  const kubelet = createKubelet(
+  const kubelet: Kubelet = createKubelet(
     {
       transport: api.node, volumeTransport: api.volumes,
       runtime, clock, metrics, random, logger: logger.child('kubelet'), lease: peer.lease, takeover: peer.takeover,
@@ -134,6 +137,7 @@ export async function runMachine({ clock, logger, metrics, random, store, journa
       machineRefusal: (certificate, kind, image = '') => refusedDeed(certificate, kind, peer.peers(), (node) => [...api.podsOn(node)].some((pod) => namesImage(pod, image))),
       packageFile: (hash) => upgrader.station?.packageFile(hash),
       undoReach: { nodes: () => access.nodes(), journalSinceMs: () => journal.reach().oldestMs },
+      serveCopies: async (asked, exchange) => (await copying.station()).desk.answer(asked, exchange),
       networkReady: () => network.ready(),
       place: () => location.nodePlace(),
     },
@@ -150,13 +154,32 @@ export async function runMachine({ clock, logger, metrics, random, store, journa
       maxRestartDelaySeconds: options.maxRestartDelaySeconds,
     },
   )
+  const copying = copyingOf(deps, options, api, kubelet)
   await run(kubelet)
+  await run(copying)
   await run(upgrader)
   const imageKeeper = await run(new ImageKeeper(
     { store: kubelet.images, peers: imagePeers, named: api.namedImages, clock, logger: logger.child('daemon') },
     { makesCopies: role !== 'guest', unusedMs: options.unusedImageSeconds * 1000 },
   ))
-  return { network, kubelet, upgrader, imagePeers, imageKeeper }
+  return { network, kubelet, upgrader, imagePeers, imageKeeper, copying }
+}
+
+/** This machine's part in the copies of volumes. */
+function copyingOf({ clock, logger, metrics, random, peer }: MemberDeps, options: Settings, api: MachineAccess, { instants }: Kubelet): Copying {
+  const self = peer.identity.file.name
+  const common = { clock, logger: logger.child('kubelet') }
+  return new Copying({
+    ...common,
+    self,
+    instants,
+    client: createClient(api.volumes),
+    recorder: createEventRecorder({ ...common, client: api.events, random, metrics }, 'volume-copies', self),
+    volumes: api.informers.of(persistentVolumes),
+    membership: peer.members,
+    isFullPeer: (node) => peer.peers().some(({ name, role }) => name === node && role === 'peer'),
+    address: (node) => api.access.endpoint(node),
+  }, options.dataDirectory)
 }
 
 /** For the kubelet's server. */

@@ -29,12 +29,12 @@ import { namedImages } from './images/named.ts'
 import { uploadsOnDemand } from './images/on-demand.ts'
 import { drain, endRest, forgetNode } from './leaving.ts'
 import { farewellMs } from './limits.ts'
-import { archivesDirectory, kubeletCertificates, type MemberDeps, runMachine } from './machine.ts'
+import { archivesDirectory, kubeletCertificates, type Machine, type MemberDeps, runMachine } from './machine.ts'
 import { PeerViews } from './peer-views.ts'
 import { processorMs, recordProcess } from './process-metrics.ts'
 import { isMember, RemovalWatch } from './removal-watch.ts'
 import { concealing, revealed, revealing } from '../peer/keys/secrets-at-rest.ts'
-import { agreedRelease } from '../peer/writes/feature-levels.ts'
+import { agreedLevel, agreedRelease } from '../peer/writes/feature-levels.ts'
 import { flagsOf, type Settings, version } from './settings.ts'
 import { statusOf } from './control/status.ts'
 import { nameSuffix } from './suffix.ts'
@@ -51,6 +51,7 @@ export interface Member {
   readonly api: ApiServer
   /** With the informers of its works. */
   readonly objects: SharedObjects
+  readonly copying: Machine['copying']
 }
 
 /** Starts everything that a member runs, in the order in which the parts need each other. `address` is this machine's. */
@@ -79,6 +80,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       isGuest: (node) => peer.peers().some((one) => one.name === node && one.role === 'guest'),
       images: uploads.answer,
       release: agreedRelease(store),
+      featureLevel: () => agreedLevel(store),
       isWorking: (work) => isWorking(status(), work),
       audit: {
         directory: new DataDirectory(options.dataDirectory).audit,
@@ -101,7 +103,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   await run(api)
   await run(new RemovalWatch({ store, removed: (isChanged) => api.dropStrangers(isChanged) }))
   await run({ start: () => Promise.resolve(informers.start()), stop: () => informers.stop() })
-  const { network, kubelet, upgrader, imagePeers, imageKeeper } = await runMachine(deps, options, address, {
+  const { network, kubelet, upgrader, imagePeers, imageKeeper, copying } = await runMachine(deps, options, address, {
     informers, access, podsOn: (node) => api.podsOn(node), events: client, node: api.transport({ name: `system:node:${name}`, groups: [nodesGroup, authenticatedGroup] }),
     namedImages: async () => ({ isCurrent: await api.storage.fresh() === undefined, images: await namedImages(store) }),
     // A node's own rights do not reach so far.
@@ -148,6 +150,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
     manage,
     api,
     objects,
+    copying,
     routes: {
       ...memberRoutes({
         store, peer, access, client, clock, manage, name, apiPort: options.apiPort, host: () => location.host(), archivesDirectory: archivesDirectory(options), leave, journal,

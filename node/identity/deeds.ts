@@ -7,7 +7,7 @@ import { isNodeCertificateOf, type CertificateNames } from './certificates.ts'
 export type KubeletDeed =
   | 'containerLogs' | 'exec' | 'attach' | 'portForward' | 'pods' | 'healthz'
   | 'metrics' | 'containerMetrics' | 'healthMetrics' | 'probeMetrics' | 'resourceMetrics' | 'statsSummary' | 'statsPast'
-  | 'endpointOut' | 'loadImage' | 'sendImage' | 'sendImagePart' | 'heldImages' | 'keepImage' | 'sendPackage' | 'volumeContent'
+  | 'endpointOut' | 'loadImage' | 'sendImage' | 'sendImagePart' | 'heldImages' | 'keepImage' | 'sendPackage' | 'volumeContent' | 'volumeCopies'
 
 /** As what a machine belongs to the cluster. */
 export type MachineKind = PeerRole
@@ -37,6 +37,8 @@ const deeds: { readonly [deed in KubeletDeed]: Row } = {
   heldImages: { peer: true, witness: false, guest: false },
   keepImage: { peer: true, witness: false, guest: false },
   volumeContent: forUsers,
+  // The holder keeps a guest to the repositories of its own volumes (node/copies/holding/guest-rights.ts).
+  volumeCopies: { peer: true, witness: false, guest: true },
   // Every machine takes part in upgrades.
   sendPackage: { peer: true, witness: true, guest: true },
 }

@@ -92,7 +92,7 @@ class NodeKubelet implements Kubelet {
   readonly #evictor: Evictor
   readonly #tokens: TokenKeeper
   readonly #volumes: Volumes
-  readonly #instants: Instants
+  readonly instants: Instants
   readonly #csi: CsiStorage
   readonly #rooms: VolumeRooms
   readonly #reclaimer: Reclaimer
@@ -158,11 +158,11 @@ class NodeKubelet implements Kubelet {
       onChange: (uid) => this.#allocationChanged(uid),
     }, podsDirectory)
     const allocatedPod = (pod: Pod): Pod => this.#allocations.allocatedPod(pod)
-    this.#instants = new Instants({
+    this.instants = new Instants({
       ...deps, client: this.#client, recorder: this.#recorder, ready: () => this.#volumes.ready(), groupOf: (pod) => this.#cgroups.groupOf(pod),
       pods: () => this.#pods.whenSynced().then(() => [...this.#workers.values()].map(({ pod }) => pod)),
     }, options)
-    this.#volumes = new Volumes({ ...deps, instants: this.#instants, tokens: this.#tokens, csi: this.#csi, node }, {
+    this.#volumes = new Volumes({ ...deps, instants: this.instants, tokens: this.#tokens, csi: this.#csi, node }, {
       ...options, podsDirectory,
       peerData: options.peerData === undefined ? undefined : { ...options.peerData, coverDirectory: join(options.dataDirectory, 'empty') },
     })
@@ -184,12 +184,12 @@ class NodeKubelet implements Kubelet {
       disk: () => readUse(options.dataDirectory), podDirectory: (uid) => this.#volumes.podDirectory(uid), logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod),
       running: () => [...this.#workers.values()].filter(({ pod }) => !isPodTerminal(pod)).map((worker) => ({ pod: worker.pod, evict: (eviction) => worker.evict(eviction) })),
     })
-    this.#reclaimer = new Reclaimer({ ...deps, transport: deps.volumeTransport, recorder: this.#recorder, ready: this.#volumes.ready(), instants: this.#instants }, options)
+    this.#reclaimer = new Reclaimer({ ...deps, transport: deps.volumeTransport, recorder: this.#recorder, ready: this.#volumes.ready(), instants: this.instants }, options)
     this.#pods = new Informer({ ...deps, client: this.#client }, pods, { narrow: { fieldSelector: `spec.nodeName=${options.nodeName}` }, fromLocalCopy: true })
     this.#node = new Informer({ ...deps, client: this.#client }, nodes, { narrow: { fieldSelector: `metadata.name=${options.nodeName}` }, fromLocalCopy: true })
     this.#relist = new Relist({ ...deps, isBusy: () => this.#isBusy(), hasPods: () => this.#workers.size > 0 || this.#isFenced(), onChange: (changed, all) => this.#runtimeChanged(changed, all) })
     this.#guard = new UniqueGuard({
-      ...deps, client: this.#client, warden: new WardenFiles(options.wardenDirectory), freezer: this.#instants.freezer,
+      ...deps, client: this.#client, warden: new WardenFiles(options.wardenDirectory), freezer: this.instants.freezer,
       bootId: () => this.#machine?.bootId ?? '', wake: (uid) => this.#workers.get(uid)?.wake(),
     })
     this.#admitter = new Admitter({
@@ -221,7 +221,7 @@ class NodeKubelet implements Kubelet {
   async start(): Promise<void> {
     if (!this.#stopped) return
     this.#stopped = false
-    await this.#tidy('Pods that were left frozen', () => this.#instants.freezer.thawLeftovers())
+    await this.#tidy('Pods that were left frozen', () => this.instants.freezer.thawLeftovers())
     // Containers reach their volumes by mounts, never by these paths: nobody else needs to get in.
     await mkdir(join(this.#options.dataDirectory, 'pods'), { recursive: true, mode: 0o700 })
     await mkdir(this.#options.volumesDirectory, { recursive: true, mode: 0o700 })
@@ -258,7 +258,7 @@ class NodeKubelet implements Kubelet {
   async stop(): Promise<void> {
     this.#stopped = true
     this.#timer?.cancel()
-    await this.#tidy('frozen Pods', () => this.#instants.stop())
+    await this.#tidy('frozen Pods', () => this.instants.stop())
     await Promise.all([this.#plugins?.stop(), this.#csi.stop(), this.#deviceRegistration.stop(), this.#podResources.stop(), this.#server.stop(), this.#agent.stop(), this.#stats.stop(), this.#node.stop(), this.#pods.stop(), this.#relist.stop(), this.#reclaimer.stop(), this.#weights.stop(), this.#logLinks.stop()])
     await Promise.all([this.#guard.stop(), ...[...this.#workers.values()].map((worker) => worker.stop())])
     this.#devices.stop()
@@ -312,7 +312,7 @@ class NodeKubelet implements Kubelet {
       devices: this.#devices,
       recorder: this.#recorder,
       heldNow: (uid) => this.#guard.heldNow(uid),
-      startSlot: (run) => this.#starts.container(() => this.#instants.freezer.starting(run)),
+      startSlot: (run) => this.#starts.container(() => this.instants.freezer.starting(run)),
       nodeCredentials: () => readNodeCredentials(credentialFiles(options.knownDirectory)),
       machine: () => ({
         hostAddresses: options.addresses,
@@ -470,7 +470,7 @@ class NodeKubelet implements Kubelet {
 
   /** What makes room comes first: on a full disk that which writes must fail. */
   async #housekeep(): Promise<void> {
-    this.#instants.sweep()
+    this.instants.sweep()
     await this.#tidy('folders of deleted volumes', () => this.#reclaimer.makeRoom())
     this.#reclaimer.look()
     await this.#tidy('unused images', () => this.#imageRemoval.look())

@@ -9,7 +9,8 @@ import type { Random } from '../../protocol/base/random.ts'
 import type { Readable } from 'node:stream'
 import type { ImageSources, ImageStore } from './images/types.ts'
 import type { Runtime } from './runtime/types.ts'
-import type { MachineRefusal } from './server/access.ts'
+import type { MachineRefusal, ServeCopies } from './server/access.ts'
+import type { VolumeInstants } from './volumes/instant/types.ts'
 import type { UndoReach } from './volumes/kept/folder-keeper.ts'
 
 export interface KubeletDeps {
@@ -47,6 +48,8 @@ export interface KubeletDeps {
   readonly packageFile?: (hash: string) => string | undefined
   /** Tells how long the folders of deleted volumes are needed. */
   readonly undoReach?: UndoReach
+  /** Answers requests for the repositories that have copies of volumes. Without it this machine holds none. */
+  readonly serveCopies?: ServeCopies
   /** Whether the Pod network of this peer is set up. */
   readonly networkReady: () => boolean
   /** Where the machine is now; asked whenever the Node's status is looked at. */
@@ -121,6 +124,8 @@ export interface KubeletOptions {
 export interface Kubelet extends Startable {
   /** The images here that no registry has. */
   readonly images: ImageStore
+  /** Its volumes as of one instant, for those who copy them. */
+  readonly instants: VolumeInstants
   /** Loads a docker or OCI archive into this peer's runtime. Throws imageLoadFailed. */
   loadImage(archive: string | Readable): Promise<void>
   /** This peer belongs to the cluster no more: its Pods end, and nothing starts. Resolves when none is left. */

@@ -53,6 +53,9 @@ export function startApart(file: string, args: readonly string[]): number | unde
   return child.pid
 }
 
+/** An environment of these variables, and of nothing of the daemon's but where programs are. */
+export const environmentWith = (variables: { readonly [name: string]: string }): NonNullable<CommandOptions['env']> => ({ PATH: process.env['PATH'], ...variables })
+
 /** Runs a program to its end. Never throws for a failing program: the caller reads the status. */
 export function runCommand(file: string, args: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
   const asked = shells === undefined ? undefined : forShell(file, args, options)

@@ -9,6 +9,7 @@ import type { Logger } from '../base/logger.ts'
 import type { Metrics } from '../base/metrics.ts'
 import type { SharedObjects } from '../client/shared-objects.ts'
 import { createControllers } from '../controllers/manager.ts'
+import { copiesController, type CopiesParts } from '../copies/controller/controller.ts'
 import { mastersGroup } from '../identity/users.ts'
 import type { Peer } from '../peer/peer.ts'
 import { refuses } from '../platform/refusal.ts'
@@ -35,12 +36,14 @@ export interface WorksDeps {
   readonly peer: Peer
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
+  /** The way to those who hold copies of volumes. */
+  readonly holders: CopiesParts['holders']
   /** Starts a part, and stops it when the daemon ends. */
   readonly run: <Part extends Startable>(part: Part) => Promise<Part>
 }
 
 /** Runs them here while the table of works says so. */
-export async function runWorks({ clock, logger, metrics, random, peer, ranges, run, store }: WorksDeps, api: ApiServer, apiPort: number, objects: SharedObjects): Promise<void> {
+export async function runWorks({ clock, logger, metrics, random, peer, ranges, run, store, holders }: WorksDeps, api: ApiServer, apiPort: number, objects: SharedObjects): Promise<void> {
   // Each term of holding a work writes under its own epoch: what it still has under way when the work is lost, and given back
   // to this peer later, is refused.
   const fenced = (name: string, work: string) => (epoch: number) => api.transport({ name, groups: [mastersGroup] }, () => ({ work, epoch }))
@@ -49,6 +52,7 @@ export async function runWorks({ clock, logger, metrics, random, peer, ranges, r
       transport: fenced('system:kube-controller-manager', 'controllers'),
       clock, logger, metrics, random, membership: peer.members, takeover: peer.takeover, works: peer.works, agreedTimeMs: () => store.appliedTimeMs(), objects, afterLongTurn,
       ranges,
+      featureLevel: () => agreedLevel(store),
       refuses: (address, port) => refuses(address, port, signOfLifeMs),
       // The cluster may get another authority.
       get rootCa() { return peer.identity.authority },
@@ -57,6 +61,7 @@ export async function runWorks({ clock, logger, metrics, random, peer, ranges, r
         apiServiceController(apiPort, () => agreedLevel(store)), aggregationController, certificateSigner((csr, seconds) => peer.signing.user(csr, seconds)),
         secretsAnew(store, peer), scheduledBackup({ store, peer, clock, logger: logger.child('daemon') }), acmeLoader(metrics),
         policyStatusController,
+        copiesController({ cluster: peer.identity.file.cluster, holders, logger: logger.child('controllers') }),
       ],
     }),
   )

@@ -48,8 +48,8 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/undo': ['node/base', 'node/objects', 'node/resources', 'node/identity', 'node/client', 'node/store', 'node/peer', 'node:*'],
   'node/upgrade': ['node/base', 'node/platform', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'node:*'],
   'node/acme': ['node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
-  // Its controller makes keys and asks holders, so it is not among the pure ones.
-  'node/copies': ['node/backup', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
+  // Its controller makes keys and asks holders, so it is not among the pure ones. The kubelet gives it volumes as of one instant.
+  'node/copies': ['node/backup', 'node/kubelet', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
   // Runs in the command, never in a daemon.
   'node/deploy': ['node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
   // Beside the pure controllers it runs those that need keys, the state itself or a place for backups.

@@ -12,12 +12,18 @@ import type { ResourceSlice } from '../../objects/generated/resource-v1.ts'
 import type { VolumeAttachment } from '../../objects/generated/storage-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
+import { assignmentOf } from '../../objects/volumes/copies/assignment.ts'
+import { isToBeFilled, sourcesOf } from '../../objects/volumes/copies/copies.ts'
+import { copiesNamespace, keyOfRepository, keyOfSecret } from '../../objects/volumes/copies/names.ts'
+import { homeOf } from '../../objects/volumes/matching.ts'
 
 /** The objects that decide what concerns a node, as this peer has them now. */
 export interface NodeView {
   /** The Pods that are bound to a node. */
   podsOn(node: string): Iterable<JsonObject>
   find(group: string, resource: string, namespace: string, name: string): JsonObject | undefined
+  /** All PersistentVolumes. */
+  volumes(): Iterable<JsonObject>
   /** Whether the node's machine is a guest of the cluster. */
   isGuest(node: string): boolean
 }
@@ -59,7 +65,7 @@ const followedByGuests: ReadonlySet<string> = new Set([
 function isForGuests({ verb, group, resource, subresource }: Extract<AccessAttributes, { readonly kind: 'resource' }>): boolean {
   if (subresource !== '') return false
   const kind = `${group}/${resource}`
-  // Admission keeps it to saying that a folder is gone.
+  // Admission keeps it to saying how far it is with folders and copies.
   return verb === 'list' || verb === 'watch' ? followedByGuests.has(kind) : verb === 'patch' && kind === '/persistentvolumes'
 }
 
@@ -87,7 +93,7 @@ const gettable = (isRelated: (asked: Asked, view: NodeView) => boolean): Rule =>
 }
 
 const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
-  ['/secrets', readable((asked, view) => refers(asked, view, 'secrets') || isSecretOfVolume(asked, view))],
+  ['/secrets', readable((asked, view) => refers(asked, view, 'secrets') || isSecretOfVolume(asked, view) || isKeyOfOwnVolume(asked, view))],
   ['/configmaps', readable((asked, view) => refers(asked, view, 'configMaps'))],
   ['/persistentvolumeclaims', (asked, view) => {
     if (asked.subresource !== 'status') return gettable((one) => refers(one, view, 'claims'))(asked, view)
@@ -197,4 +203,15 @@ function isSecretOfVolume(asked: Asked, view: NodeView): boolean {
     const holder = objectIn(volume, 'spec', 'claimRef')
     return volume !== undefined && stringIn(holder, 'namespace') === namespace && stringIn(holder, 'name') === name && volumeSecrets(volume).includes(secret)
   }))
+}
+
+/** Whether the Secret opens the copies of one of the node's volumes. A node that only holds copies never gets it. */
+function isKeyOfOwnVolume({ node, namespace, name }: Asked, view: NodeView): boolean {
+  const key = keyOfSecret(name)
+  if (namespace !== copiesNamespace || key === undefined) return false
+  return [...view.volumes()].map((volume) => JSON.stringify(volume)).filter((text) => text.includes(key)).some((text) => {
+    const volume: PersistentVolume = JSON.parse(text)
+    const sources = isToBeFilled(volume) ? sourcesOf(volume) : []
+    return homeOf(volume) === node && (assignmentOf(volume)?.key === key || sources.some(({ repository }) => keyOfRepository(repository) === key))
+  })
 }

@@ -5,9 +5,8 @@
 import { loadX509 } from '../../identity/ca.ts'
 import { nodeOf } from '../../identity/users.ts'
 import { has, isEqual, isTrue, listIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
-import { isTerminating } from '../../objects/encoding.ts'
 import type { CertificateSigningRequest } from '../../objects/generated/certificates-v1.ts'
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
+import type { Node, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
 import { guestLabel } from '../../objects/guest-nodes.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { isNodeRange, nodeRangeBits } from '../../objects/pods/node-range.ts'
@@ -15,11 +14,11 @@ import { isMirrorPod, mirrorAnnotation, podReferences } from '../../objects/pods
 import { podRangeIpv6 } from '../../objects/services/ip-families.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import { folderFinalizer } from '../../objects/volumes/annotations.ts'
-import { copiedAt, copyOf } from '../../objects/volumes/snapshots.ts'
 import { forbidden, notFound } from '../status.ts'
 import { findFresh } from './find-fresh.ts'
 import { audienceRefusal } from './token-audiences.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
+import { isGuestsToWrite } from './volumes/guest-volumes.ts'
 
 /** Why a node may not write this; undefined if it may. */
 type Answer = string | undefined
@@ -193,22 +192,10 @@ function isOwnLabel(label: string): boolean {
   return !isWithin('kubernetes.io', 'k8s.io') || ownLabels.has(label) || isWithin('kubelet.kubernetes.io', 'node.kubernetes.io')
 }
 
-/** A guest says that it has removed the folder of a volume that is being deleted, or filled that of a copy, and nothing else. It sees only volumes that lie on it. */
 function judgeVolume({ operation, subresource, object, old = {} }: AdmissionRequest, node: string, world: AdmissionWorld): Answer {
-  if (!world.isGuest(node)) return undefined
-  const finalizersOf = (volume: JsonOf<PersistentVolume>): readonly string[] => stringsIn(volume, 'metadata', 'finalizers')
-  const rest = (volume: JsonOf<PersistentVolume>): JsonObject =>
-    withFields(volume, { metadata: withFields(objectIn(volume, 'metadata'), { resourceVersion: undefined, managedFields: undefined, finalizers: undefined }) })
-  const isThat = operation === 'update' && subresource === '' && isTerminating(old) && isEqual(rest(object), rest(old))
-    && isEqual(finalizersOf(object), finalizersOf(old).filter((one) => one !== folderFinalizer))
-  const annotationsOf = (volume: JsonOf<PersistentVolume>): JsonObject => objectIn(volume, 'metadata', 'annotations')
-  const isFilled = operation === 'update' && subresource === '' && !isTerminating(old) && annotationsOf(old)[copyOf] !== undefined && annotationsOf(old)[copiedAt] === undefined
-    && isEqual(annotationsOf(object), { ...annotationsOf(old), [copiedAt]: annotationsOf(object)[copiedAt] })
-    && isEqual(finalizersOf(object), finalizersOf(old)) && isEqual(withoutAnnotations(rest(object)), withoutAnnotations(rest(old)))
-  return isThat || isFilled ? undefined : `node "${node}" can only take the finalizer ${folderFinalizer} away from volumes that are being deleted, and say that a copy is complete`
+  const isAllowed = !world.isGuest(node) || (operation === 'update' && subresource === '' && isGuestsToWrite(object, old))
+  return isAllowed ? undefined : `node "${node}" can only take the finalizer ${folderFinalizer} away from volumes that are being deleted, and say how far it is with copies`
 }
-
-const withoutAnnotations = (volume: JsonObject): JsonObject => withFields(volume, { metadata: withFields(objectIn(volume, 'metadata'), { annotations: undefined }) })
 
 /** A kubelet reports that a volume has grown, and nothing else. */
 function judgeClaimStatus(request: AdmissionRequest, node: string): Answer {

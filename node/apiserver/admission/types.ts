@@ -39,6 +39,8 @@ export interface AdmissionWorld {
   readonly ranges: ObjectRanges
   /** The release of Kubernetes that the cluster speaks now. */
   release(): Release
+  /** The agreed feature level. */
+  featureLevel(): number
   /** Whether a Node's machine is a guest of the cluster. */
   isGuest(node: string): boolean
   /** An object as this peer has it, by group, resource, namespace and name. */

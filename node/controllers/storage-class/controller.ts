@@ -1,10 +1,11 @@
-// Makes the cluster's own storage class once, see plan.ts.
+// Makes the cluster's own storage classes once, see plan.ts.
 import { ifAlreadyExists } from '../../client/errors.ts'
 import { namespaces as namespaceType, storageClasses as classType } from '../../client/resource-types.ts'
 import { type Controller, type ControllerDeps, settled } from '../controller.ts'
-import { madeAnnotation, markedNamespace, planStorageClass } from './plan.ts'
+import { levelLookMs } from '../limits.ts'
+import { markedNamespace, planStorageClass } from './plan.ts'
 
-/** The controller of the cluster's own storage class. Its key is the namespace that carries the mark. */
+/** The controller of the cluster's own storage classes. Its key is the namespace that carries the marks. */
 export function storageClassController(deps: ControllerDeps): Controller {
   const namespaces = deps.informers.of(namespaceType)
   const classes = deps.informers.of(classType)
@@ -15,10 +16,11 @@ export function storageClassController(deps: ControllerDeps): Controller {
     }),
     reconcile: async (key) => {
       const namespace = namespaces.cache.get(key)
-      const plan = planStorageClass(namespace, classes.cache.list())
+      const plan = planStorageClass(namespace, classes.cache.list(), deps.featureLevel?.())
       if (plan.kind === 'nothing') return settled
+      if (plan.kind === 'later') return deps.featureLevel === undefined ? settled : { againAfterMs: levelLookMs }
       await deps.client.resource(classType).create(plan.storageClass).then((made) => classes.assume(made), ifAlreadyExists(undefined))
-      namespaces.assume(await deps.client.resource(namespaceType).patch(key, undefined, { metadata: { uid: namespace?.metadata.uid, annotations: { [madeAnnotation]: 'true' } } }))
+      namespaces.assume(await deps.client.resource(namespaceType).patch(key, undefined, { metadata: { uid: namespace?.metadata.uid, annotations: { [plan.mark]: 'true' } } }))
       return settled
     },
   }

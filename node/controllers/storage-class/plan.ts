@@ -1,25 +1,34 @@
-// Whether the cluster's own storage class has still to be made. Pure. It is made once in a cluster's life, also in clusters that
-// began without it; an annotation of the namespace kube-system says that this was done. Who changes or deletes the class has
+// Which of the cluster's own storage classes have still to be made. Pure. Each is made once in a cluster's life, also in clusters that
+// began without it; an annotation of the namespace kube-system says that this was done. Who changes or deletes a class has
 // the last word: unlike an add-on that is applied again at every start, it neither comes back nor is it changed back.
 import type { Namespace } from '../../objects/generated/core-v1.ts'
 import type { StorageClass } from '../../objects/generated/storage-v1.ts'
 import { defaultClassAnnotation, isDefaultClass, ownProvisioner, ownStorageClass } from '../../objects/volumes/classes.ts'
+import { copiedStorageClass, copiesLevel, copiesSetting } from '../../objects/volumes/copies/settings.ts'
 
-/** The namespace that carries the mark. */
+/** The namespace that carries the marks. */
 export const markedNamespace = 'kube-system'
-/** On it: the class has been made. Removed, the class is made again. */
+/** On it: the class `local-path` has been made. Removed, the class is made again. */
 export const madeAnnotation = 'shoal.dev/local-path-made'
+/** The same for the class with copies. */
+export const copiedMadeAnnotation = 'shoal.dev/copied-made'
 
-export type ClassPlan = { readonly kind: 'nothing' } | { readonly kind: 'make'; readonly storageClass: StorageClass }
+/** Nothing; a class and its mark; or nothing yet, until all peers can make copies. */
+export type ClassPlan = { readonly kind: 'nothing' } | { readonly kind: 'make'; readonly storageClass: StorageClass; readonly mark: string } | { readonly kind: 'later' }
 
-/** What to make; the default is left to a class that is the default already. */
-export function planStorageClass(namespace: Namespace | undefined, classes: readonly StorageClass[]): ClassPlan {
-  if (namespace === undefined || namespace.metadata.annotations?.[madeAnnotation] !== undefined) return { kind: 'nothing' }
-  const hasDefault = classes.some((one) => one.metadata.name !== ownStorageClass && isDefaultClass(one.metadata.annotations))
-  const annotations = hasDefault ? {} : { [defaultClassAnnotation]: 'true' }
-  return {
-    kind: 'make',
-    // Folders know no size, so a claim can always grow; operators of databases count on it.
-    storageClass: { metadata: { name: ownStorageClass, annotations }, provisioner: ownProvisioner, reclaimPolicy: 'Delete', volumeBindingMode: 'WaitForFirstConsumer', allowVolumeExpansion: true },
+// Folders know no size, so a claim can always grow; operators of databases count on it.
+const ofFolders = { provisioner: ownProvisioner, reclaimPolicy: 'Delete', volumeBindingMode: 'WaitForFirstConsumer', allowVolumeExpansion: true }
+
+/** What to make next; the default is left to a class that is the default already. */
+export function planStorageClass(namespace: Namespace | undefined, classes: readonly StorageClass[], featureLevel = 0): ClassPlan {
+  if (namespace === undefined) return { kind: 'nothing' }
+  const isMade = (mark: string): boolean => namespace.metadata.annotations?.[mark] !== undefined
+  if (!isMade(madeAnnotation)) {
+    const hasDefault = classes.some((one) => one.metadata.name !== ownStorageClass && isDefaultClass(one.metadata.annotations))
+    const annotations = hasDefault ? {} : { [defaultClassAnnotation]: 'true' }
+    return { kind: 'make', mark: madeAnnotation, storageClass: { metadata: { name: ownStorageClass, annotations }, ...ofFolders } }
   }
+  if (isMade(copiedMadeAnnotation)) return { kind: 'nothing' }
+  if (featureLevel < copiesLevel) return { kind: 'later' }
+  return { kind: 'make', mark: copiedMadeAnnotation, storageClass: { metadata: { name: copiedStorageClass }, parameters: { [copiesSetting]: '2' }, ...ofFolders } }
 }

@@ -2,6 +2,7 @@
 // their monitoring hold here too; other machines by who belongs to the cluster now. The server knows only the interface; reviewed-access.ts
 // stands behind it. Pure.
 // Source: Kubernetes documentation, "Kubelet authentication/authorization".
+import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { KubeletRequest } from './requests.ts'
 
 /** The subject of a certificate, as Node's TLS gives it: repeated fields are lists. */
@@ -40,6 +41,12 @@ export type MachineRefusal = (
   certificate: { readonly commonName: string; readonly alternativeNames: string | undefined }, kind: KubeletRequest['kind'], image: string | undefined,
 ) => string | undefined
 
+/** Answers a request for the copies that a holder has. Which of them a guest may have is decided there: `machine` is the Node that asks, if one does. */
+export type ServeCopies = (
+  asked: { readonly machine: string | undefined; readonly holder: string; readonly path: string },
+  exchange: { readonly request: IncomingMessage; readonly response: ServerResponse },
+) => Promise<void>
+
 /** The values of a field of a subject. */
 export const valuesOf = (field: string | readonly string[] | undefined): readonly string[] => (typeof field === 'string' ? [field] : field ?? [])
 
@@ -48,6 +55,10 @@ export const isAllowed = (subject: CertificateSubject | undefined): boolean => v
 
 /** Whether the certificate is that of a machine. Users' certificates never have this group. */
 export const isMachine = (subject: CertificateSubject | undefined): boolean => valuesOf(subject?.O).includes('system:nodes')
+
+/** The Node whose certificate it is; undefined for a user's. */
+export const machineOf = (subject: CertificateSubject | undefined): string | undefined =>
+  (isMachine(subject) ? (valuesOf(subject?.CN)[0] ?? '').replace(/^system:node:/, '') : undefined)
 
 /** A request in the terms of roles: whoever has the verb on one of these subresources of the Node may make it. */
 export interface NodeAttributes {
@@ -61,7 +72,7 @@ const verbs: ReadonlyMap<string, string> = new Map([['GET', 'get'], ['POST', 'cr
 const subresources: { readonly [kind in KubeletRequest['kind']]: readonly string[] } = {
   metrics: ['metrics'], containerMetrics: ['metrics'], healthMetrics: ['metrics'], probeMetrics: ['metrics'], resourceMetrics: ['metrics'], statsSummary: ['stats'], statsPast: ['stats'], pods: ['pods', 'proxy'], healthz: ['healthz', 'proxy'],
   containerLogs: ['proxy'], exec: ['proxy'], attach: ['proxy'], portForward: ['proxy'], endpointOut: ['proxy'], loadImage: ['proxy'], sendImage: ['proxy'], sendPackage: ['proxy'], volumeContent: ['proxy'],
-  sendImagePart: ['proxy'], heldImages: ['proxy'], keepImage: ['proxy'],
+  sendImagePart: ['proxy'], heldImages: ['proxy'], keepImage: ['proxy'], volumeCopies: ['proxy'],
 }
 
 /** They run and reach programs in containers. A WebSocket makes such a request a GET, and who may read a node may not do that. */

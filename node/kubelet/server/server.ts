@@ -30,8 +30,8 @@ import { resourceMetricsText, summaryOf } from '../stats/summary.ts'
 import type { MachinePressures, MachineStats, VolumeStats } from '../stats/summary.ts'
 import type { KubeletOptions, ServerCertificates } from '../types.ts'
 import type { VolumeContents } from '../volumes/contents.ts'
-import { isMachine } from './access.ts'
-import type { Access } from './access.ts'
+import { isMachine, machineOf } from './access.ts'
+import type { Access, ServeCopies } from './access.ts'
 import { OpenRequests } from './open-requests.ts'
 import { passThrough } from './pass-through.ts'
 import { parseRequest } from './requests.ts'
@@ -54,6 +54,7 @@ export interface ServerDeps {
   /** Where a package of Shoal lies that other peers may have; undefined when it is not here. */
   readonly packageFile?: (hash: string) => string | undefined
   readonly volumes: Pick<VolumeContents, 'archive' | 'replace'>
+  readonly serveCopies?: ServeCopies
   readonly stats: () => MachineStats
   readonly volumeStats?: () => Promise<readonly VolumeStats[]>
   readonly pressures?: () => Promise<MachinePressures>
@@ -137,8 +138,7 @@ export class KubeletServer {
     const parsed = parseRequest(request.url ?? '/', this.#deps.clock.wallMs())
     if (parsed === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: 'there is nothing at this path' })
     const { method = 'GET', headers: { authorization }, socket } = request
-    // Anybody may show a certificate that he made himself: only one that the CA has signed says who asks.
-    const { subject, subjectaltname: alternativeNames }: Partial<PeerCertificate> = socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate() : {}
+    const { subject, subjectaltname: alternativeNames } = certificateOf(request)
     const question = { subject, alternativeNames, authorization, method, kind: parsed.kind, ...('image' in parsed ? { image: parsed.image } : {}) }
     const refusal = await this.#deps.access.refusal(question)
     if (refusal !== undefined) throw kubeletRefused.make(refusal)
@@ -226,6 +226,10 @@ export class KubeletServer {
         await pipeline(archive, response)
         return
       }
+      case 'volumeCopies':
+        if (this.#deps.serveCopies === undefined) throw kubeletRefused.make({ httpStatus: 501, reason: 'this machine holds no copies' })
+        await this.#deps.serveCopies({ ...asked, machine: machineOf(certificateOf(request).subject) }, { request, response })
+        return
       case 'sendPackage': {
         const file = this.#deps.packageFile?.(asked.hash)
         if (file === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: 'this package is not here' })
@@ -272,6 +276,9 @@ export class KubeletServer {
     }
   }
 }
+
+/** Anybody may show a certificate that he made himself: only one that the CA has signed says who asks. */
+const certificateOf = ({ socket }: IncomingMessage): Partial<PeerCertificate> => (socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate() : {})
 
 const contextOf = (certificates: ServerCertificates): { readonly cert: string; readonly key: string; readonly ca: string; readonly ecdhCurve: string; readonly minVersion: 'TLSv1.2' } => ({
   cert: certificates.certificate, key: certificates.key, ca: certificates.ca, ecdhCurve: keyExchange, minVersion: 'TLSv1.2',

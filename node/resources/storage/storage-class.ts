@@ -1,8 +1,9 @@
 // Storage classes: ways in which volumes are made. The cluster's own makes folders on the peer where a claim's first Pod runs.
 // Source: Kubernetes API reference, StorageClass v1; messages are the reference's.
-import { isEqual, isTrue, listIn, objectIn, objectsIn, stringIn, stringsIn, withDefaults } from '../../objects/access.ts'
+import { isTrue, listIn, objectIn, objectsIn, stringIn, stringsIn, withDefaults } from '../../objects/access.ts'
 import { qualifiedName } from '../../objects/names.ts'
 import { isDefaultClass, ownProvisioner } from '../../objects/volumes/classes.ts'
+import { copiesSetting, settingNames } from '../../objects/volumes/copies/settings.ts'
 import { age, name } from '../cells.ts'
 import { labelDeprecation } from '../deprecated-labels.ts'
 import { checkWord, repetitions } from '../field-checks.ts'
@@ -60,7 +61,8 @@ function warnings(object: JsonOf<StorageClass>): readonly string[] {
   if (provisioner.startsWith('kubernetes.io/') && provisioner !== noProvisioner) texts.push(unsupported(`provisioner ${provisioner}`, 'name the CSI driver that has taken its place'))
   if (provisioner !== ownProvisioner) return texts
   if (listIn(object, 'mountOptions').length > 0) texts.push(noEffect('mountOptions', `a volume of ${ownProvisioner} is a folder, which is not mounted`))
-  if (!isEqual(objectIn(object, 'parameters'), {})) texts.push(noEffect('parameters', `${ownProvisioner} has none`))
+  const isOther = (parameter: string): boolean => !settingNames.includes(parameter)
+  if (Object.keys(objectIn(object, 'parameters')).some(isOther)) texts.push(noEffect('parameters', `${ownProvisioner} has none but those of copies, such as ${copiesSetting}`))
   return texts
 }
 

@@ -1,9 +1,10 @@
 // What the cluster tells the peer of a volume about its copies: under which key, to whom and how often. The controller writes it on the
 // PersistentVolume, which is all that a guest sees. Pure.
-import { numberIn, objectsIn, stringIn, stringsIn } from '../../access.ts'
+import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../access.ts'
 import type { PersistentVolume } from '../../generated/core-v1.ts'
-import { isRepositoryName, repositoryName } from './names.ts'
+import { isKeyId } from './names.ts'
 import { type CopyRequest, requestIn } from './requests.ts'
+import type { CopyHook, WrittenSettings } from './settings.ts'
 import { storedIn, unlessEmpty } from './stored.ts'
 
 /** On a PersistentVolume. */
@@ -15,10 +16,15 @@ export interface CopyAssignment {
   readonly key: string
   /** Who gets a copy in each round. */
   readonly holders: readonly string[]
+  /** Peers that were replaced as holders, and when. They are not chosen again for a while. */
+  readonly avoided?: { readonly [holder: string]: string } | undefined
   /** Absent while the volume gets no rounds: it asks for none, or no claim has it. */
   readonly everyMs?: number | undefined
   /** Since when it has had rounds, as a timestamp. */
   readonly since?: string | undefined
+  readonly hook?: CopyHook | undefined
+  /** What its class has said. That holds on if the class is deleted. */
+  readonly ofClass?: WrittenSettings | undefined
   readonly requests: readonly CopyRequest[]
   /** Why it has fewer holders than it asks for, for people. */
   readonly lack?: string | undefined
@@ -28,13 +34,22 @@ export interface CopyAssignment {
 export function assignmentOf(volume: PersistentVolume): CopyAssignment | undefined {
   const value = storedIn(volume, assignmentAnnotation)
   const key = stringIn(value, 'key')
-  if (!isRepositoryName(repositoryName(key, 1))) return undefined
+  if (!isKeyId(key)) return undefined
+  const command = stringsIn(value, 'hook', 'command')
+  const textsIn = (field: string): { readonly [name: string]: string } =>
+    Object.fromEntries(Object.keys(objectIn(value, field)).map((name) => [name, stringIn(value, field, name)]))
   return {
     key,
     holders: stringsIn(value, 'holders'),
+    avoided: textsIn('avoided'),
     everyMs: numberIn(value, 'everyMs'),
     since: unlessEmpty(stringIn(value, 'since')),
+    hook: command.length === 0 ? undefined : { command, container: unlessEmpty(stringIn(value, 'hook', 'container')) },
+    ofClass: textsIn('ofClass'),
     requests: objectsIn(value, 'requests').map((request) => requestIn(request, stringIn(request, 'by'))),
     lack: unlessEmpty(stringIn(value, 'lack')),
   }
 }
+
+/** Who gets copies of the volume, in rounds or on request. */
+export const receiversOf = ({ holders, requests }: CopyAssignment): readonly string[] => [...new Set([...holders, ...requests.flatMap(({ to }) => to ?? [])])]

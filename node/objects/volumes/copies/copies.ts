@@ -66,3 +66,7 @@ export const answersTo = (volume: PersistentVolume, request: Pick<CopyRequest, '
 
 /** Why the last attempt to bring a holder a copy failed, if it did. It is tried again. */
 export const failureAt = (volume: PersistentVolume, holder: string): CopyFailure | undefined => recordOf(volume).failures.find((failure) => failure.holder === holder)
+
+/** The same of the attempts to answer a request: what had failed before it was made does not count. */
+export const failureOf = (volume: PersistentVolume, request: Pick<CopyRequest, 'by' | 'id'>): CopyFailure | undefined =>
+  recordOf(volume).failures.find(({ tags }) => tags?.includes(tagOf(request)) === true)

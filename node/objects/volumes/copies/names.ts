@@ -31,14 +31,17 @@ export const keySecretName = (key: string): string => keySecretPrefix + key
 /** The id of the key that a Secret of this name has; undefined for other Secrets. */
 export const keyOfSecret = (name: string): string | undefined => (name.startsWith(keySecretPrefix) ? name.slice(keySecretPrefix.length) : undefined)
 
-/** A repository is named after its key, and numbered: one that is damaged is followed by the next. */
-export const repositoryName = (key: string, generation: number): string => `${key}-${generation}`
+/** A repository is named after its key, the round in which it was begun, and its holder's position in that round. No two have one name. */
+export const repositoryName = (key: string, round: number, position = 0): string => `${key}-${round}-${position}`
+
+/** Whether this is the id of a key. */
+export const isKeyId = (text: string): boolean => /^[0-9a-f]{16}$/.test(text)
 
 /** Whether this is the name of a repository, and so never a path or an option. */
-export const isRepositoryName = (text: string): boolean => /^[0-9a-f]{16}-[1-9]\d{0,8}$/.test(text)
+export const isRepositoryName = (text: string): boolean => /^[0-9a-f]{16}-\d{1,12}(?:-\d{1,3})?$/.test(text)
 
 /** The id of the key that opens a repository. */
 export const keyOfRepository = (repository: string): string => repository.slice(0, repository.indexOf('-'))
 
-/** The number of a repository among those of its key. */
-export const generationOf = (repository: string): number => Number(repository.slice(repository.indexOf('-') + 1))
+/** The round in which a repository was begun. */
+export const firstRoundOf = (repository: string): number => Number(repository.split('-')[1])

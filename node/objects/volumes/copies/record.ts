@@ -45,8 +45,12 @@ export interface CopyFailure {
   readonly reason: string
   /** Whose fault it is: the volume's own peer could not make the copy, or the holder was not reached, or has no room. */
   readonly kind: 'volume' | 'holder' | 'full'
-  /** How many rounds in a row have failed. */
+  /** When the first of the failures in a row was, as a timestamp. */
+  readonly since?: string | undefined
+  /** How many attempts in a row have failed; a new request begins the count anew. */
   readonly tries: number
+  /** The requests that wait for it (`tagOf`). */
+  readonly tags?: readonly string[] | undefined
 }
 
 /** The copies that a volume has. */
@@ -85,7 +89,9 @@ function failureIn(value: Json): CopyFailure {
     holder: stringIn(value, 'holder'),
     reason: stringIn(value, 'reason'),
     kind: kind === 'holder' || kind === 'full' ? kind : 'volume',
+    since: unlessEmpty(stringIn(value, 'since')),
     tries: numberIn(value, 'tries') ?? 1,
+    tags: stringsIn(value, 'tags'),
   }
 }
 

@@ -1,7 +1,10 @@
 // What people say about the copies of a volume: as parameters or annotations of its StorageClass, or as annotations of its claim, under the
 // same names everywhere. The claim has the last word, then the class's annotations, which unlike its parameters can be changed. Pure.
+import { listIn } from '../../access.ts'
 import type { PersistentVolumeClaim } from '../../generated/core-v1.ts'
 import type { StorageClass } from '../../generated/storage-v1.ts'
+import { dnsLabel } from '../../names.ts'
+import { jsonIn } from './stored.ts'
 
 /** The class with copies that comes with Shoal. */
 export const copiedStorageClass = 'copied'
@@ -16,9 +19,19 @@ export const everySetting = 'shoal.dev/copy-every'
 export const bucketSetting = 'shoal.dev/copy-to-bucket'
 /** The claim starts from its newest copy by itself once its peer has been gone so long: `10m`, or `never`. */
 export const comeBackSetting = 'shoal.dev/come-back-after'
+/** A command that runs in the volume's Pod before each copy: a line for `sh -c`, or a JSON list of words. */
+export const hookSetting = 'shoal.dev/before-copy'
+/** The container in which it runs; the first that mounts the volume if absent. */
+export const hookContainerSetting = 'shoal.dev/before-copy-container'
 
 /** Settings by their names, as people wrote them. */
 export type WrittenSettings = { readonly [name: string]: string | undefined }
+
+/** What runs before a copy. */
+export interface CopyHook {
+  readonly command: readonly string[]
+  readonly container: string | undefined
+}
 
 /** The settings of a volume that has copies. */
 export interface CopySettings {
@@ -26,9 +39,11 @@ export interface CopySettings {
   readonly everyMs: number
   readonly toBucket: boolean
   readonly comeBackAfterMs: number | undefined
+  readonly hook: CopyHook | undefined
 }
 
 const mostPeers = 5
+const hookMostChars = 4_096
 const defaultEveryMs = 300_000
 const leastMs = 10_000
 const mostMs = 30 * 86_400_000
@@ -42,11 +57,22 @@ function durationIn(text: string | undefined): number | undefined {
 
 const countIn = (text: string | undefined): number | undefined => (/^\d$/.test(text ?? '') && Number(text) <= mostPeers ? Number(text) : undefined)
 
+/** The words of a hook; none for an empty text, undefined for one that is no command. */
+function commandIn(text: string): readonly string[] | undefined {
+  if (text.length > hookMostChars || text.includes('\0')) return undefined
+  if (text.trim() === '') return []
+  if (!/^\s*\[.*\]\s*$/s.test(text)) return ['sh', '-c', text]
+  const words = listIn(jsonIn(text))
+  return words.length > 0 && words.every((word) => typeof word === 'string') ? words : undefined
+}
+
 const rules: ReadonlyMap<string, { readonly accepts: (text: string) => boolean; readonly expected: string }> = new Map([
   [copiesSetting, { accepts: (text: string) => countIn(text) !== undefined, expected: `a number of other peers from 0 to ${mostPeers}` }],
   [everySetting, { accepts: (text: string) => durationIn(text) !== undefined, expected: 'a time from 10s to 30d, such as 5m' }],
   [bucketSetting, { accepts: (text: string) => text === 'true' || text === 'false', expected: 'true or false' }],
   [comeBackSetting, { accepts: (text: string) => text === 'never' || durationIn(text) !== undefined, expected: 'never, or a time from 10s to 30d, such as 10m' }],
+  [hookSetting, { accepts: (text: string) => commandIn(text) !== undefined, expected: `a line for sh, or a JSON list of words, of at most ${hookMostChars} characters` }],
+  [hookContainerSetting, { accepts: (text: string) => dnsLabel(text).length === 0, expected: 'the name of a container' }],
 ])
 
 /** The names of all settings. */
@@ -58,14 +84,29 @@ export function settingRefusal(name: string, text: string): string | undefined {
   return rule === undefined || rule.accepts(text) ? undefined : `must be ${rule.expected}`
 }
 
+type Layers = readonly (WrittenSettings | undefined)[]
+
+const saidIn = (layers: Layers, name: string): string | undefined =>
+  layers.map((layer) => layer?.[name]).findLast((text) => text !== undefined && settingRefusal(name, text) === undefined)
+
+/** The hook that these say, of which later ones win. */
+export function hookIn(...layers: Layers): CopyHook | undefined {
+  const command = commandIn(saidIn(layers, hookSetting) ?? '') ?? []
+  return command.length === 0 ? undefined : { command, container: saidIn(layers, hookContainerSetting) }
+}
+
 /** The settings that these say, of which later ones win; undefined if they ask for no copy. */
-export function settingsIn(...layers: readonly (WrittenSettings | undefined)[]): CopySettings | undefined {
-  const said = (name: string): string | undefined =>
-    layers.map((layer) => layer?.[name]).findLast((text) => text !== undefined && settingRefusal(name, text) === undefined)
-  const peers = countIn(said(copiesSetting)) ?? 0
-  const toBucket = said(bucketSetting) === 'true'
+export function settingsIn(...layers: Layers): CopySettings | undefined {
+  const peers = countIn(saidIn(layers, copiesSetting)) ?? 0
+  const toBucket = saidIn(layers, bucketSetting) === 'true'
   if (peers === 0 && !toBucket) return undefined
-  return { peers, toBucket, everyMs: durationIn(said(everySetting)) ?? defaultEveryMs, comeBackAfterMs: durationIn(said(comeBackSetting)) }
+  return {
+    peers,
+    toBucket,
+    everyMs: durationIn(saidIn(layers, everySetting)) ?? defaultEveryMs,
+    comeBackAfterMs: durationIn(saidIn(layers, comeBackSetting)),
+    hook: hookIn(...layers),
+  }
 }
 
 /** The settings of a claim; undefined if it asks for no copy. */

@@ -9,17 +9,20 @@ const version = 1
 /** The text of an annotation that says this. */
 export const storedText = (value: object): string => JSON.stringify({ version, ...value })
 
-/** What an annotation of the volume says; undefined without it, or if it is not of this version. */
-export function storedIn(volume: PersistentVolume, annotation: string): Json | undefined {
-  const text = volume.metadata.annotations?.[annotation]
-  if (text === undefined) return undefined
+/** What a text says as JSON; undefined if it is none. */
+export function jsonIn(text: string): Json | undefined {
   try {
-    const value: Json = JSON.parse(text)
-    return numberIn(value, 'version') === version ? value : undefined
+    return JSON.parse(text)
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
     return undefined
   }
+}
+
+/** What an annotation of the volume says; undefined without it, or if it is not of this version. */
+export function storedIn(volume: PersistentVolume, annotation: string): Json | undefined {
+  const value = jsonIn(volume.metadata.annotations?.[annotation] ?? 'null')
+  return numberIn(value, 'version') === version ? value : undefined
 }
 
 /** A text, or undefined for an empty one. */

@@ -30,6 +30,7 @@ const field = (object: JsonObject, name: 'name' | 'namespace'): unknown => (obje
 const view: NodeView = {
   podsOn: (node) => pods.filter((pod) => (pod['spec'] as JsonObject)['nodeName'] === node),
   find: (_group, resource, namespace, name) => (objects[resource] ?? []).find((one) => field(one, 'name') === name && field(one, 'namespace') === namespace),
+  volumes: () => objects['persistentvolumes'] ?? [],
   isGuest: () => false,
 }
 

@@ -1,0 +1,93 @@
+// Checks the settings for the copies of volumes where they are written: in a claim, in the claim templates of a StatefulSet, in a class.
+// Wrong ones are refused, and those that would have no effect are warned of. What an object had before is left alone.
+import { authorize } from '../../../identity/rbac.ts'
+import { objectIn, objectsIn, stringIn } from '../../../objects/access.ts'
+import type { JsonObject } from '../../../objects/json.ts'
+import { ownProvisioner } from '../../../objects/volumes/classes.ts'
+import { bucketHolder, copiesNamespace, placeSecretOf } from '../../../objects/volumes/copies/names.ts'
+import {
+  bucketSetting, copiesLevel, copiesSetting, hookContainerSetting, hookSetting, settingNames, settingRefusal, settingsIn, type WrittenSettings,
+} from '../../../objects/volumes/copies/settings.ts'
+import { forbidden, invalid } from '../../status.ts'
+import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from '../types.ts'
+
+/** A map of an object that may have settings. */
+interface Place {
+  readonly field: string
+  readonly said: WrittenSettings
+  /** The class that they are for; undefined if it is not known yet. */
+  readonly storageClass: (world: AdmissionWorld) => JsonObject | undefined
+}
+
+function textsIn(object: JsonObject | undefined, ...path: readonly string[]): WrittenSettings {
+  const map = objectIn(object, ...path)
+  return Object.fromEntries(Object.keys(map).map((name) => [name, stringIn(map, name)]))
+}
+
+const claimPlace = (claim: JsonObject, path: string): Place => ({
+  field: `${path}metadata.annotations`,
+  said: textsIn(claim, 'metadata', 'annotations'),
+  storageClass: (world) => world.find('storage.k8s.io', 'storageclasses', '', stringIn(claim, 'spec', 'storageClassName')),
+})
+
+const placesByKind: ReadonlyMap<string, (object: JsonObject) => readonly Place[]> = new Map([
+  ['/persistentvolumeclaims', (claim: JsonObject) => [claimPlace(claim, '')]],
+  ['apps/statefulsets', (set: JsonObject) =>
+    objectsIn(set, 'spec', 'volumeClaimTemplates').map((claim, index) => claimPlace(claim, `spec.volumeClaimTemplates[${index}].`))],
+  ['storage.k8s.io/storageclasses', (storageClass: JsonObject) => [
+    { field: 'parameters', said: textsIn(storageClass, 'parameters'), storageClass: () => storageClass },
+    { field: 'metadata.annotations', said: textsIn(storageClass, 'metadata', 'annotations'), storageClass: () => storageClass },
+  ]],
+])
+
+const placesOf = ({ definition }: AdmissionRequest): ((object: JsonObject) => readonly Place[]) | undefined => placesByKind.get(`${definition.group}/${definition.resource}`)
+
+/** Names that were most likely meant for a setting. */
+const isLikeSetting = (name: string): boolean => /^shoal\.dev\/(cop[yi]|come-?back|before-)/i.test(name)
+
+function refusalOf(name: string, text: string, world: AdmissionWorld): string | undefined {
+  if (!settingNames.includes(name)) return `is no setting of copies, which are: ${settingNames.join(', ')}`
+  if (world.featureLevel() < copiesLevel) return 'volumes have copies only when all peers run a Shoal that can make them: see `shoal upgrade`'
+  return settingRefusal(name, text)
+}
+
+function warningOf(name: string, { said, storageClass }: Place, world: AdmissionWorld): string | undefined {
+  const found = storageClass(world)
+  if (found === undefined) return undefined
+  if (stringIn(found, 'provisioner') !== ownProvisioner) return `has no effect: only volumes of ${ownProvisioner} have copies`
+  const settings = settingsIn(textsIn(found, 'parameters'), textsIn(found, 'metadata', 'annotations'), said)
+  // Backups and moves take copies of any volume, and run its hook.
+  const needsCopies = ![copiesSetting, bucketSetting, hookSetting, hookContainerSetting].includes(name)
+  if (settings === undefined && needsCopies) return `has no effect without ${copiesSetting} or ${bucketSetting}`
+  const lacksBucket = name === bucketSetting && settings?.toBucket === true && world.find('', 'secrets', copiesNamespace, placeSecretOf(bucketHolder) ?? '') === undefined
+  return lacksBucket ? 'has no effect until the cluster makes backups on a schedule: see `shoal backup --every`' : undefined
+}
+
+/** A hook is a command in somebody's Pod. */
+function mayExec({ user, namespace }: AdmissionRequest, world: AdmissionWorld): boolean {
+  return authorize(user, { kind: 'resource', verb: 'create', group: '', resource: 'pods', subresource: 'exec', namespace, name: '' }, world.rbac).allowed
+}
+
+export const copySettings: AdmissionPlugin = {
+  name: 'CopySettings',
+  handles: (request) => (request.operation === 'create' || request.operation === 'update') && request.subresource === '' && placesOf(request) !== undefined,
+  admit: (request, world) => {
+    const { definition, name: objectName, object, old, warn } = request
+    const before = old === undefined ? [] : placesOf(request)?.(old) ?? []
+    const written = (placesOf(request)?.(object) ?? []).flatMap((place, index) => Object.entries(place.said)
+      .filter(([name, text]) => isLikeSetting(name) && before[index]?.said[name] !== text)
+      .map(([name, text = '']) => ({ place, name, text, field: `${place.field}[${name}]` })))
+    const causes = written.flatMap(({ name, text, field }) => {
+      const why = refusalOf(name, text, world)
+      return why === undefined ? [] : [{ type: 'FieldValueInvalid' as const, field, detail: `Invalid value: ${JSON.stringify(text.slice(0, 100))}: ${why}` }]
+    })
+    if (causes.length > 0) throw invalid(definition, objectName, causes)
+    const setsHook = definition.resource === 'persistentvolumeclaims' && written.some(({ name }) => name === hookSetting || name === hookContainerSetting)
+    if (setsHook && !mayExec(request, world)) throw forbidden(definition, objectName, `${hookSetting} runs a command in Pods, which needs the right to create pods/exec`)
+    for (const { place, name, field } of written) {
+      const why = warningOf(name, place, world)
+      if (why !== undefined) warn(`${field} ${why}`)
+    }
+    return object
+  },
+}

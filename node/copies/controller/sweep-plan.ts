@@ -1,0 +1,58 @@
+// Which repositories nobody needs any more, and which keys. A key's Secret remembers since when no volume has used it; its repositories go
+// some days after that, and the Secret last. Pure.
+import type { Node, PersistentVolume, Secret } from '../../objects/generated/core-v1.ts'
+import { timeMs } from '../../objects/times.ts'
+import { assignmentOf } from '../../objects/volumes/copies/assignment.ts'
+import { repositoriesOf, sourcesOf } from '../../objects/volumes/copies/copies.ts'
+import { firstRoundOf, keyOfRepository, keyOfSecret, placeSecretOf } from '../../objects/volumes/copies/names.ts'
+import { recordOf } from '../../objects/volumes/copies/record.ts'
+import { isKeptForUndo } from '../../objects/volumes/deleted.ts'
+import { keptUnusedMs } from '../limits.ts'
+
+/** On a key's Secret: the volume and the cluster that it was made for, and since when nothing has used it. */
+export const keyVolumeAnnotation = 'shoal.dev/volume'
+export const keyClusterAnnotation = 'shoal.dev/cluster'
+export const keyUnusedAnnotation = 'shoal.dev/unused-since'
+/** Finalizer of that Secret: without it no copy can be read, so it stays as long as there are any. */
+export const keyFinalizer = 'shoal.dev/volume-copies'
+
+export interface SweepView {
+  /** The id of this cluster. */
+  readonly cluster: string
+  /** The Secrets of keys. */
+  readonly keys: readonly Secret[]
+  readonly volumes: readonly PersistentVolume[]
+  readonly nodes: readonly Node[]
+  readonly nowMs: number
+}
+
+/** The id of the key that a Secret has. */
+export const keyIn = (secret: Secret): string => keyOfSecret(secret.metadata.name ?? '') ?? ''
+
+function isUsed(secret: Secret, { volumes, nodes }: SweepView): boolean {
+  const key = keyIn(secret)
+  const uses = (volume: PersistentVolume): boolean => assignmentOf(volume)?.key === key || sourcesOf(volume).some(({ repository }) => keyOfRepository(repository) === key)
+  return volumes.some(uses) || isKeptForUndo(secret.metadata.annotations?.[keyVolumeAnnotation] ?? '', nodes)
+}
+
+/** `used`; or `unused`, which the Secret says or has yet to say; or `expired`, when it has said so for long enough. */
+export function stateOfKey(secret: Secret, view: SweepView): 'used' | 'unmarked' | 'unused' | 'expired' {
+  if (isUsed(secret, view)) return 'used'
+  const unusedMs = view.nowMs - (timeMs(secret.metadata.annotations?.[keyUnusedAnnotation]) ?? Number.POSITIVE_INFINITY)
+  if (unusedMs < 0) return 'unmarked'
+  return unusedMs < keptUnusedMs ? 'unused' : 'expired'
+}
+
+/** What becomes of a repository that a holder has. `foreign`: another cluster may write to it. `keyless`: nobody here can read it. */
+export function verdictOn(holder: string, repository: string, view: SweepView): 'keep' | 'remove' | 'foreign' | 'keyless' {
+  const key = keyOfRepository(repository)
+  const secret = view.keys.find((one) => keyIn(one) === key)
+  if (placeSecretOf(holder) !== undefined && secret?.metadata.annotations?.[keyClusterAnnotation] !== view.cluster) return 'foreign'
+  if (secret === undefined) return 'keyless'
+  if (view.volumes.flatMap(sourcesOf).some((copy) => copy.repository === repository)) return 'keep'
+  const owner = view.volumes.find((volume) => assignmentOf(volume)?.key === key)
+  if (owner === undefined) return stateOfKey(secret, view) === 'expired' ? 'remove' : 'keep'
+  // The record names a repository from the end of the round on in which it was begun.
+  const isNew = firstRoundOf(repository) > recordOf(owner).round
+  return isNew || repositoriesOf(owner).some(({ name }) => name === repository) ? 'keep' : 'remove'
+}

@@ -1,0 +1,84 @@
+// Asks all holders what they have, and removes the repositories and keys that nobody needs (sweep-plan.ts). A holder that is away is swept
+// when it is back.
+import { timestamp } from '../../base/clock.ts'
+import { ShoalError } from '../../base/errors.ts'
+import type { Logger } from '../../base/logger.ts'
+import { ifNotFound } from '../../client/errors.ts'
+import { secrets } from '../../client/resource-types.ts'
+import type { ControllerDeps } from '../../controllers/controller.ts'
+import type { Secret } from '../../objects/generated/core-v1.ts'
+import { keyOfRepository } from '../../objects/volumes/copies/names.ts'
+import type { Holders } from '../holding/holders.ts'
+import { keptUnusedMs } from '../limits.ts'
+import { keyFinalizer, keyIn, keyUnusedAnnotation, stateOfKey, type SweepView, verdictOn } from './sweep-plan.ts'
+
+export interface SweeperDeps extends Pick<ControllerDeps, 'client' | 'clock'> {
+  readonly logger: Logger
+  readonly holders: () => Promise<Pick<Holders, 'filesOf'>>
+  /** As things are now: asking holders takes time. */
+  readonly view: () => SweepView
+}
+
+export class Sweeper {
+  readonly #deps: SweeperDeps
+  /** Since when each repository has been seen without a key, which a restore may yet bring. On the boot clock. */
+  readonly #keyless = new Map<string, number>()
+
+  constructor(deps: SweeperDeps) {
+    this.#deps = deps
+  }
+
+  /** Sweeps these holders, which are all that there are. */
+  async sweep(holders: readonly string[], signal: AbortSignal): Promise<void> {
+    const { clock, view } = this.#deps
+    const left = await Promise.all(holders.map((holder) => this.#sweepHolder(holder, signal)))
+    for (const secret of view().keys) {
+      const state = stateOfKey(secret, view())
+      const isNeeded = left.some((repositories) => repositories === undefined || repositories.some((name) => keyOfRepository(name) === keyIn(secret)))
+      const isMarked = secret.metadata.annotations?.[keyUnusedAnnotation] !== undefined
+      if (state === 'used' && isMarked) await this.#patch(secret, { annotations: { [keyUnusedAnnotation]: null } })
+      if (state === 'unmarked') await this.#patch(secret, { annotations: { [keyUnusedAnnotation]: timestamp(clock.wallMs()) } })
+      if (state === 'expired' && !isNeeded) await this.#delete(secret)
+    }
+  }
+
+  /** Answers the repositories of this cluster that the holder still has; undefined if that is not known. */
+  async #sweepHolder(holder: string, signal: AbortSignal): Promise<readonly string[] | undefined> {
+    const { holders, logger, view } = this.#deps
+    try {
+      const files = await (await holders()).filesOf(holder, signal)
+      for (const repository of await files.repositories()) {
+        if (!this.#isToRemove(holder, repository)) continue
+        signal.throwIfAborted()
+        await files.removeAll(repository)
+        logger.debug('a repository that nobody needs was removed', { holder, repository })
+      }
+      // A place keeps those that its backups name.
+      return (await files.repositories()).filter((repository) => verdictOn(holder, repository, view()) !== 'foreign')
+    } catch (error) {
+      if (!(error instanceof ShoalError)) throw error
+      logger.debug('a holder of copies was not swept', { holder, error })
+      return undefined
+    }
+  }
+
+  #isToRemove(holder: string, repository: string): boolean {
+    const verdict = verdictOn(holder, repository, this.#deps.view())
+    const nowMs = this.#deps.clock.bootMs()
+    const sinceMs = this.#keyless.get(repository) ?? nowMs
+    const isWaiting = verdict === 'keyless' && nowMs - sinceMs < keptUnusedMs
+    if (isWaiting) this.#keyless.set(repository, sinceMs)
+    else this.#keyless.delete(repository)
+    return verdict === 'remove' || (verdict === 'keyless' && !isWaiting)
+  }
+
+  async #patch({ metadata: { name = '', namespace, uid } }: Secret, metadata: { readonly annotations?: { readonly [name: string]: string | null }; readonly finalizers?: readonly string[] }): Promise<void> {
+    await this.#deps.client.resource(secrets).patch(name, namespace, { metadata: { uid, ...metadata } }).catch(ifNotFound(undefined))
+  }
+
+  async #delete(secret: Secret): Promise<void> {
+    const { name = '', namespace, uid, finalizers = [] } = secret.metadata
+    await this.#patch(secret, { finalizers: finalizers.filter((one) => one !== keyFinalizer) })
+    await this.#deps.client.resource(secrets).delete(name, namespace, { uid }).catch(ifNotFound(undefined))
+  }
+}

@@ -1,0 +1,94 @@
+// Answers what other machines ask of the repositories that this one holds, and on a full peer also of those of other holders, for guests.
+// The kubelet's server has found out who asks.
+import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
+import { keyOfRepository } from '../../objects/volumes/copies/names.ts'
+import { holderFull, repositoryRefused } from '../errors.ts'
+import { guestFileLeastBytes, guestSizeFactor } from '../limits.ts'
+import { fileKinds, type RepositoryFiles } from '../repository/files.ts'
+import { type Target, targetOf } from '../repository/rest-paths.ts'
+import { answerFailure, type Exchange, serveFiles } from '../repository/rest-server.ts'
+import { type GuestRight, guestRight } from './guest-rights.ts'
+import type { Holders } from './holders.ts'
+
+export interface DeskDeps {
+  readonly self: string
+  readonly holders: Pick<Holders, 'filesOf'>
+  readonly isFullPeer: (node: string) => boolean
+  readonly volumes: () => readonly PersistentVolume[]
+}
+
+/** A request for a holder's files. */
+export interface Asked {
+  /** The machine that asks; undefined for a user who may use kubelets as an API server does. */
+  readonly machine: string | undefined
+  readonly holder: string
+  /** Below the holder. */
+  readonly path: string
+}
+
+const forbidden = (reason: string): Error => repositoryRefused.make({ httpStatus: 403, reason })
+
+export class Desk {
+  readonly #deps: DeskDeps
+  /** What the repositories of guests' volumes take, by holder and key. */
+  readonly #used = new Map<string, { bytes: number }>()
+
+  constructor(deps: DeskDeps) {
+    this.#deps = deps
+  }
+
+  /** Answers the request, also if it fails. */
+  async answer(asked: Asked, exchange: Exchange): Promise<void> {
+    const ended = new AbortController()
+    exchange.response.once('close', () => ended.abort())
+    try {
+      await this.#serve(asked, exchange, ended.signal)
+    } catch (error) {
+      answerFailure(exchange, error)
+    }
+  }
+
+  async #serve({ machine, holder, path }: Asked, exchange: Exchange, signal: AbortSignal): Promise<void> {
+    const { self, holders, isFullPeer } = this.#deps
+    const { method, headers } = exchange.request
+    const target = targetOf(path)
+    if (target === undefined) throw repositoryRefused.make({ httpStatus: 400, reason: 'this is no path of a repository' })
+    if (holder !== self && !isFullPeer(self)) throw forbidden(`${self} is a guest, and passes no requests on`)
+    const right = machine === undefined || isFullPeer(machine) ? undefined : this.#rightOf(machine, holder, target)
+    const isReading = method === 'GET' || method === 'HEAD'
+    if (right?.may === 'nothing' || (right?.may === 'read' && !isReading)) throw forbidden(`${machine} is a guest, and this is no repository of its volumes`)
+    const files = await holders.filesOf(holder, signal)
+    if (right?.may === 'write' && target.is === 'file' && method === 'POST') {
+      await this.#count(files, holder, keyOfRepository(target.repository), Number(headers['content-length']), right.mostBytes)
+    }
+    await serveFiles(files, target, exchange)
+  }
+
+  #rightOf(guest: string, holder: string, target: Target): GuestRight {
+    return target.is === 'holder' ? { may: 'nothing' } : guestRight(guest, holder, target.repository, this.#deps.volumes())
+  }
+
+  /** What was removed is not taken off: when the sum seems too large, it is counted anew. */
+  async #count(files: RepositoryFiles, holder: string, key: string, sizeBytes: number, mostBytes: number): Promise<void> {
+    const name = `${holder}/${key}`
+    const addedBytes = Math.max(guestFileLeastBytes, sizeBytes || 0)
+    const known = this.#used.get(name)
+    const used = known !== undefined && known.bytes + addedBytes <= mostBytes ? known : { bytes: await usedBytes(files, key) }
+    this.#used.set(name, used)
+    if (used.bytes + addedBytes > mostBytes) {
+      throw holderFull.make({ reason: `the copies of a guest's volume may take ${guestSizeFactor} times what its claim asks for: raise spec.resources.requests.storage` })
+    }
+    used.bytes += addedBytes
+  }
+}
+
+async function usedBytes(files: RepositoryFiles, key: string): Promise<number> {
+  const repositories = (await files.repositories()).filter((name) => keyOfRepository(name) === key)
+  let bytes = 0
+  for (const repository of repositories) {
+    const sizes = [await files.size(repository, { kind: 'config', name: '' }) ?? 0]
+    for (const kind of fileKinds) for (const { size } of await files.list(repository, kind)) sizes.push(size)
+    bytes += sizes.reduce((sum, size) => sum + Math.max(guestFileLeastBytes, size), 0)
+  }
+  return bytes
+}

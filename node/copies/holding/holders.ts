@@ -1,0 +1,82 @@
+// The way from this machine to the repositories of any holder: its own folder, another peer's kubelet, or a place of backups. A guest gets
+// neither the keys of a bucket nor anything of another guest, so it asks a full peer, which passes its requests on (desk.ts).
+import { Agent } from 'node:https'
+import type { MembershipView } from '../../base/views.ts'
+import type { Client } from '../../client/client.ts'
+import { ifNotFound } from '../../client/errors.ts'
+import { secrets } from '../../client/resource-types.ts'
+import { copiesNamespace, placeSecretOf } from '../../objects/volumes/copies/names.ts'
+import { holderFailed } from '../errors.ts'
+import { holderIdleMs } from '../limits.ts'
+import type { RepositoryFiles } from '../repository/files.ts'
+import { FolderFiles } from '../repository/folder-files.ts'
+import { type KubeletAddress, RemoteFiles } from '../repository/remote-files.ts'
+import { fieldsOf } from '../secret-fields.ts'
+
+/** What this machine knows of the others. */
+export interface HoldersDeps {
+  /** This machine's Node. */
+  readonly self: string
+  /** Where it keeps what it holds. */
+  readonly directory: string
+  /** As somebody who may read the Secrets of places, unless this is a guest. */
+  readonly client: Client
+  readonly membership: Pick<MembershipView, 'members'>
+  /** By the agreed table. */
+  readonly isFullPeer: (node: string) => boolean
+  readonly address: (node: string) => KubeletAddress | undefined
+}
+
+export class Holders {
+  readonly #deps: HoldersDeps
+  readonly #own: FolderFiles
+  readonly #agent = new Agent({ keepAlive: true, timeout: holderIdleMs })
+
+  constructor(deps: HoldersDeps) {
+    this.#deps = deps
+    this.#own = new FolderFiles(deps.directory)
+  }
+
+  /** The repositories of a holder; `signal` ends what is asked of them. Rejects with holderFailed. */
+  async filesOf(holder: string, signal: AbortSignal): Promise<RepositoryFiles> {
+    const { self, isFullPeer } = this.#deps
+    if (holder === self) return this.#own
+    const secret = placeSecretOf(holder)
+    if (secret !== undefined && isFullPeer(self)) return this.#place(holder, secret, signal)
+    return this.#through(isFullPeer(self) || isFullPeer(holder) ? holder : this.#anyFullPeer(), holder, signal)
+  }
+
+  /** Closes its connections. */
+  close(): void {
+    this.#agent.destroy()
+  }
+
+  #through(peer: string, holder: string, signal: AbortSignal): RepositoryFiles {
+    return new RemoteFiles({ holder, address: () => this.#addressOf(peer), agent: this.#agent, signal })
+  }
+
+  async #place(holder: string, name: string, signal: AbortSignal): Promise<RepositoryFiles> {
+    const fields = fieldsOf(await this.#deps.client.resource(secrets).get(name, copiesNamespace).catch(ifNotFound(undefined)))
+    if (fields['to'] === undefined) throw holderFailed.make({ reason: `there is no Secret ${copiesNamespace}/${name} that says where it is` })
+    // A folder may be on one machine only.
+    const { peer = this.#deps.self } = fields
+    if (peer !== this.#deps.self) return this.#through(peer, holder, signal)
+    const [{ openPlace }, { placeFiles }] = await Promise.all([import('../../backup/places/place.ts'), import('../repository/place-files.ts')])
+    return placeFiles(await openPlace(fields['to'], fields))
+  }
+
+  #anyFullPeer(): string {
+    const { membership, isFullPeer } = this.#deps
+    const found = membership.members().find(({ name, state }) => state === 'alive' && isFullPeer(name))
+    if (found === undefined) throw holderFailed.make({ reason: 'no full peer is reached, through which a guest gets there' })
+    return found.name
+  }
+
+  #addressOf(node: string): KubeletAddress {
+    const { membership, address } = this.#deps
+    const isDead = membership.members().some(({ name, state }) => name === node && state === 'dead')
+    const found = isDead ? undefined : address(node)
+    if (found === undefined) throw holderFailed.make({ reason: `${node} is gone` })
+    return found
+  }
+}

@@ -1,0 +1,67 @@
+// Opens repositories for the volumes of this machine: finds the holder, fetches the key, and gives restic a cache. Both who takes copies
+// and who fills a volume from one go through here.
+import { readdir, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Client } from '../client/client.ts'
+import { ifOutOfReach } from '../client/errors.ts'
+import { secrets } from '../client/resource-types.ts'
+import { copiesNamespace, keyField, keyOfRepository, keySecretName } from '../objects/volumes/copies/names.ts'
+import { ifMissing } from '../platform/failures.ts'
+import { notCopied } from './errors.ts'
+import type { Holders } from './holding/holders.ts'
+import type { RepositoryFiles } from './repository/files.ts'
+import { Restic } from './restic/restic.ts'
+import { fieldsOf } from './secret-fields.ts'
+
+export interface RepositoriesDeps {
+  /** As somebody who may read the keys of this machine's volumes. */
+  readonly client: Client
+  readonly holders: Pick<Holders, 'filesOf'>
+  readonly cacheDirectory: string
+}
+
+/** A repository of a holder. */
+export interface RepositoryAddress {
+  readonly holder: string
+  readonly repository: string
+}
+
+/** A repository that can be used until its signal ends that. */
+export interface OpenRepository extends RepositoryAddress {
+  readonly files: RepositoryFiles
+  readonly restic: Restic
+}
+
+export class Repositories {
+  readonly #deps: RepositoriesDeps
+
+  constructor(deps: RepositoriesDeps) {
+    this.#deps = deps
+  }
+
+  /** Opens a repository for a volume of this machine, by the volume's name. Rejects with notCopied, holderFailed. */
+  async open(volume: string, { holder, repository }: RepositoryAddress, signal: AbortSignal): Promise<OpenRepository> {
+    const { client, holders, cacheDirectory } = this.#deps
+    const name = keySecretName(keyOfRepository(repository))
+    const secret = await client.resource(secrets).get(name, copiesNamespace, signal).catch(ifOutOfReach(undefined))
+    const password = fieldsOf(secret)[keyField]
+    if (password === undefined) throw notCopied.make({ reason: `the key of the copies is missing: the Secret ${copiesNamespace}/${name}` })
+    const files = await holders.filesOf(holder, signal)
+    const restic = new Restic({ files, repository, password, signal, cacheDirectory: join(cacheDirectory, volume, repository) })
+    return { holder, repository, files, restic }
+  }
+
+  /** The volumes that have a cache. */
+  cached(): Promise<readonly string[]> {
+    return namesIn(this.#deps.cacheDirectory)
+  }
+
+  /** Removes the caches of a volume, but for those of these repositories. */
+  async keepCaches(volume: string, repositories: readonly string[]): Promise<void> {
+    const folder = join(this.#deps.cacheDirectory, volume)
+    const unused = (await namesIn(folder)).filter((name) => !repositories.includes(name)).map((name) => join(folder, name))
+    for (const path of repositories.length === 0 ? [folder] : unused) await rm(path, { recursive: true, force: true })
+  }
+}
+
+const namesIn = (folder: string): Promise<readonly string[]> => readdir(folder).catch(ifMissing([]))

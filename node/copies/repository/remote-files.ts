@@ -1,0 +1,120 @@
+// The repositories of a holder as another peer's kubelet serves them, over its authenticated port. That peer may be a guest, so what it
+// answers is bounded and checked.
+import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
+import { type Agent, request } from 'node:https'
+import { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import { messageOf, ShoalError } from '../../base/errors.ts'
+import { listIn, numberIn, stringIn, stringsIn } from '../../objects/access.ts'
+import type { Json } from '../../objects/json.ts'
+import { isRepositoryName } from '../../objects/volumes/copies/names.ts'
+import { jsonIn } from '../../objects/volumes/copies/stored.ts'
+import { upTo } from '../../platform/disk-room.ts'
+import { holderFailed, holderFull } from '../errors.ts'
+import { holderConnectMs, holderSilentMs, listingMostBytes, reasonChars } from '../limits.ts'
+import type { ByteRange, FileKind, FileName, ListedFile, RepositoryFiles } from './files.ts'
+import { isDigest, restPathOf } from './rest-paths.ts'
+import { fullStatus } from './rest-server.ts'
+
+/** Where a kubelet is reached, and by which certificates. */
+export interface KubeletAddress {
+  readonly host: string
+  readonly port: number
+  readonly serverName: string
+  readonly ca: string
+  readonly certificate: string
+  readonly privateKey: string
+}
+
+/** How a holder's repositories are reached. */
+export interface Remote {
+  readonly holder: string
+  /** Asked for each request, since certificates and addresses change. Throws holderFailed. */
+  readonly address: () => KubeletAddress
+  readonly agent: Agent
+  /** Ends all requests. */
+  readonly signal: AbortSignal
+}
+
+export class RemoteFiles implements RepositoryFiles {
+  readonly #remote: Remote
+
+  constructor(remote: Remote) {
+    this.#remote = remote
+  }
+
+  async repositories(): Promise<readonly string[]> {
+    return stringsIn(await this.#listing('')).filter(isRepositoryName)
+  }
+
+  async list(repository: string, kind: FileKind): Promise<readonly ListedFile[]> {
+    const listed = listIn(await this.#listing(`${repository}/${kind}/`))
+    return listed.map((file) => ({ name: stringIn(file, 'name'), size: numberIn(file, 'size') ?? 0 })).filter(({ name }) => isDigest(name))
+  }
+
+  async size(repository: string, file: FileName): Promise<number | undefined> {
+    const response = await this.#ask('HEAD', restPathOf(repository, file))
+    if (response.statusCode !== 404) await bodyOf(response)
+    response.resume()
+    return response.statusCode === 404 ? undefined : Number(response.headers['content-length'])
+  }
+
+  async read(repository: string, file: FileName, range?: ByteRange): Promise<Readable | undefined> {
+    const response = await this.#ask('GET', restPathOf(repository, file), range === undefined ? {} : { range: `bytes=${range.start}-${range.end}` })
+    if (response.statusCode === 200 || response.statusCode === 206) return response
+    if (response.statusCode !== 404) await bodyOf(response)
+    response.resume()
+    return undefined
+  }
+
+  async save(repository: string, file: FileName, content: AsyncIterable<Uint8Array>, sizeBytes: number): Promise<void> {
+    await bodyOf(await this.#ask('POST', restPathOf(repository, file), { 'content-length': sizeBytes }, content))
+  }
+
+  async remove(repository: string, file: FileName): Promise<void> {
+    await bodyOf(await this.#ask('DELETE', restPathOf(repository, file)))
+  }
+
+  async removeAll(repository: string): Promise<void> {
+    await bodyOf(await this.#ask('DELETE', `${repository}/`))
+  }
+
+  async #listing(path: string): Promise<Json> {
+    const listing = jsonIn(await bodyOf(await this.#ask('GET', path)))
+    if (!Array.isArray(listing)) throw holderFailed.make({ reason: 'it answers with something that is no list of files' })
+    return listing
+  }
+
+  #ask(method: string, path: string, headers: OutgoingHttpHeaders = {}, content: AsyncIterable<Uint8Array> = Readable.from([])): Promise<IncomingMessage> {
+    const { holder, address, agent, signal } = this.#remote
+    const { host, port, serverName, ca, certificate, privateKey } = address()
+    return new Promise((resolve, reject) => {
+      const fail = (error: unknown): void => reject(unreached(error))
+      const outgoing = request({
+        host, port, servername: serverName, ca, cert: certificate, key: privateKey,
+        method, headers, agent, signal, timeout: holderConnectMs, path: `/shoal/copies/${encodeURIComponent(holder)}/${path}`,
+      }, resolve)
+      // This one counts from the moment of the connection on.
+      outgoing.setTimeout(holderSilentMs, () => outgoing.destroy(holderFailed.make({ reason: 'it does not answer' })))
+      outgoing.on('error', fail)
+      pipeline(content, outgoing).catch(fail)
+    })
+  }
+}
+
+const unreached = (error: unknown): Error => (error instanceof ShoalError ? error : holderFailed.make({ reason: `it is not reached (${messageOf(error)})` }, error))
+
+/** The body of a success. Throws holderFailed, holderFull. */
+async function bodyOf(response: IncomingMessage): Promise<string> {
+  const chunks: Buffer[] = []
+  const bounded = upTo(listingMostBytes, () => holderFailed.make({ reason: 'its answer is too long' }))
+  try {
+    for await (const chunk of bounded(response)) chunks.push(chunk)
+  } catch (error) {
+    throw unreached(error)
+  }
+  const text = Buffer.concat(chunks).toString()
+  if (response.statusCode === 200) return text
+  const reason = text.slice(0, reasonChars).trim() || `it answers with status ${response.statusCode}`
+  throw (response.statusCode === fullStatus ? holderFull : holderFailed).make({ reason })
+}

@@ -1,0 +1,149 @@
+// Runs restic, from 0.14 on, against one repository. It runs behind everything else of the machine, ends with the daemon, and gets its
+// secrets by the environment, never as arguments. What is copied when, and what is kept, is decided elsewhere.
+import { mkdir, rm } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import { assert } from '../../../protocol/base/assert.ts'
+import { timestamp } from '../../base/clock.ts'
+import { messageOf, ShoalError } from '../../base/errors.ts'
+import { numberIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
+import { isSnapshotId } from '../../objects/volumes/copies/record.ts'
+import { jsonIn } from '../../objects/volumes/copies/stored.ts'
+import { environmentWith, runCommand } from '../../platform/processes.ts'
+import { copyDamaged, holderFailed, resticFailed } from '../errors.ts'
+import { checkParts, reasonChars } from '../limits.ts'
+import type { RepositoryFiles } from '../repository/files.ts'
+import { openGateway } from './gateway.ts'
+
+/** A repository, and what opens it. */
+export interface ResticAccess {
+  readonly files: RepositoryFiles
+  readonly repository: string
+  readonly password: string
+  /** For restic's cache, which is encrypted as the repository is, and its files in the making. One run at a time has it. */
+  readonly cacheDirectory: string
+  /** Ends the run. */
+  readonly signal: AbortSignal
+}
+
+/** Restic's exit statuses: not all files could be read; it cannot be started; it is not there; it was ended by a signal. */
+const incomplete = 3
+const notStarted = 126
+const notFound = 127
+const firstBySignal = 128
+/** So much of a snapshot's id is kept. */
+const idChars = 12
+/** It dies with the daemon, and has processor and disk when nobody else wants them, without starving. */
+const behind = ['--pdeathsig', 'KILL', 'nice', '-n', '19', 'ionice', '-t', '-c', '2', '-n', '7']
+
+/** Each function rejects with holderFailed, holderFull, copyDamaged or resticFailed. */
+export class Restic {
+  readonly #access: ResticAccess
+
+  constructor(access: ResticAccess) {
+    this.#access = access
+  }
+
+  /** Makes the repository. */
+  async init(): Promise<void> {
+    await this.run(['init'])
+  }
+
+  /**
+   * Saves a folder as a new snapshot, reading only files that differ from `parent`. The folder itself is the snapshot's one entry, so that its
+   * owner and mode are saved too. It fails if a single file cannot be read.
+   */
+  async backup({ folder, atMs }: { readonly folder: string; readonly atMs: number }, parent: string | undefined): Promise<{ readonly id: string; readonly bytes: number }> {
+    // Without a parent restic would choose one by its time, and a clock may have been wrong.
+    const since = parent === undefined ? ['--force'] : ['--parent', checked(parent)]
+    const time = timestamp(atMs).replace('T', ' ').replace('Z', '')
+    const output = await this.run(['backup', '--json', '--quiet', '--host', 'shoal', '--time', time, ...since, '--', basename(folder)], dirname(folder))
+    const summary = output.split('\n').map(jsonIn).findLast((line) => stringIn(line, 'message_type') === 'summary')
+    const id = stringIn(summary, 'snapshot_id')
+    if (!isSnapshotId(id)) throw resticFailed.make({ status: 0, reason: 'restic has named no snapshot' })
+    return { id: id.slice(0, idChars), bytes: numberIn(summary, 'total_bytes_processed') ?? 0 }
+  }
+
+  /** The name of the one folder that a snapshot has. */
+  async folderName(id: string): Promise<string> {
+    const [snapshot] = objectsIn(jsonIn(await this.run(['snapshots', '--json', '--', checked(id)])))
+    const [path = ''] = stringsIn(snapshot, 'paths')
+    const name = basename(path)
+    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw copyDamaged.make({ reason: `the snapshot ${id} is missing` })
+    return name
+  }
+
+  /** Writes a snapshot's one folder into `target`, with all owners, modes and attributes. It is not synced. */
+  async restore(id: string, target: string, more: readonly string[] = []): Promise<void> {
+    // Restic 0.14 writes the holes of files as zeros.
+    const sparse = (await this.run(['restore', '--help'])).includes('--sparse') ? ['--sparse'] : []
+    await this.run(['restore', '--quiet', `--target=${target}`, ...sparse, ...more, '--', checked(id)])
+  }
+
+  /** Removes these snapshots. A place of backups may keep some, so pruning is a run of its own, which sees them. */
+  async forget(ids: readonly string[]): Promise<void> {
+    await this.run(['forget', '--quiet', '--', ...ids.map(checked)])
+  }
+
+  /** Removes the data that no snapshot has. With `isFull` no data is written anew for that. */
+  async prune(isFull: boolean): Promise<void> {
+    await this.run(['prune', '--quiet', ...(isFull ? ['--max-unused=unlimited', '--max-repack-size=0'] : [])])
+  }
+
+  /** Reads all that the repository says of its files, from the holder and not from the cache, and the data of one of `checkParts` parts, counted from 0. */
+  async check(part?: number): Promise<void> {
+    const data = part === undefined ? [] : [`--read-data-subset=${part % checkParts + 1}/${checkParts}`]
+    try {
+      await this.run(['check', '--quiet', ...data])
+    } catch (error) {
+      if (!resticFailed.is(error) || isOfThisMachine(error.details)) throw error
+      throw copyDamaged.make({ reason: error.details.reason }, error)
+    }
+  }
+
+  /** Runs any command of restic; answers what it has printed. */
+  async run(args: readonly string[], cwd?: string): Promise<string> {
+    const { files, repository, password, cacheDirectory, signal } = this.#access
+    // Always the same, so that what a killed daemon has left there goes with the next run.
+    const temporary = join(cacheDirectory, 'tmp')
+    await mkdir(temporary, { recursive: true, mode: 0o700 })
+    const gateway = await openGateway(files, repository)
+    try {
+      const env = environmentWith({ RESTIC_REPOSITORY: gateway.url, RESTIC_PASSWORD: password, RESTIC_CACHE_DIR: cacheDirectory, TMPDIR: temporary, TZ: 'UTC' })
+      const { status, stdout, stderr } = await runCommand('setpriv', [...behind, 'restic', ...args], {
+        env, cwd: cwd ?? temporary, signal: AbortSignal.any([signal, gateway.failed]),
+      })
+      signal.throwIfAborted()
+      if (gateway.failed.aborted) throw asHolderFailure(gateway.failed.reason)
+      if (status !== 0) throw resticFailed.make({ status, reason: reasonOf(status, stderr) })
+      return stdout
+    } finally {
+      gateway.close()
+      await rm(temporary, { recursive: true, force: true })
+    }
+  }
+}
+
+function checked(id: string): string {
+  assert(isSnapshotId(id), 'the id of a snapshot')
+  return id
+}
+
+const asHolderFailure = (error: unknown): Error => (error instanceof ShoalError ? error : holderFailed.make({ reason: messageOf(error) }, error))
+
+/** Whether a run has failed for want of something here, and says nothing about the repository. */
+const isOfThisMachine = ({ status, reason }: { readonly status: number; readonly reason: string }): boolean =>
+  status >= notStarted || /no space left|quota exceeded|out of memory|cannot allocate|too many open files|read-only file system/i.test(reason)
+
+/** One line of what restic has complained of, which with `--json` may be an object. */
+function complaintIn(line: string): string {
+  const said = jsonIn(line)
+  if (said === undefined) return line
+  return [stringIn(said, 'item'), stringIn(said, 'error', 'message') || stringIn(said, 'message')].filter((part) => part !== '').join(': ')
+}
+
+function reasonOf(status: number, stderr: string): string {
+  if (status === notFound) return 'this machine has no restic: install it there (apt install restic)'
+  if (status >= firstBySignal) return `restic was ended by signal ${status - firstBySignal}, perhaps for want of memory`
+  const said = stderr.trim().split('\n').slice(0, 3).map(complaintIn).join('; ').slice(0, reasonChars)
+  return status === incomplete ? `restic cannot read all files: ${said}` : `restic says: ${said}`
+}

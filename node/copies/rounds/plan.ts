@@ -1,0 +1,76 @@
+// When a volume's next round is due, and which holders get a copy in it. Pure.
+import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
+import { timeMs } from '../../objects/times.ts'
+import { type CopyAssignment, receiversOf } from '../../objects/volumes/copies/assignment.ts'
+import { answersTo, failureAt, repositoriesOf } from '../../objects/volumes/copies/copies.ts'
+import { tagOf } from '../../objects/volumes/copies/requests.ts'
+import { retryFirstMs, retryMostMs } from '../limits.ts'
+import { currentAt, wasTried } from './records.ts'
+
+/** A holder that gets a copy, and the requests that this answers. */
+export interface Delivery {
+  readonly holder: string
+  readonly tags: readonly string[]
+}
+
+/** A round, or the time until the next; no time if none will be due before the volume changes. */
+export type RoundPlan = { readonly deliveries: readonly Delivery[] } | { readonly waitMs: number | undefined }
+
+/** When the last round for a holder began and ended, on the boot clock. */
+export interface Attempt {
+  readonly begunMs: number
+  readonly endedMs: number
+}
+
+export interface RoundView {
+  readonly volume: PersistentVolume
+  readonly assignment: CopyAssignment
+  /** By holder; those of this run of the daemon. */
+  readonly attempts: ReadonlyMap<string, Attempt>
+  readonly bootMs: number
+  readonly wallMs: number
+}
+
+/** After a round that was longer than the interval the machine rests for this share of it. */
+const restShare = 1 / 4
+
+function deliveryTo(holder: string, { volume, assignment }: RoundView): Delivery {
+  const waiting = assignment.requests.filter((request) => answersTo(volume, request).length === 0)
+  const own = waiting.filter(({ to }) => (to === undefined ? assignment.holders.includes(holder) : to === holder))
+  return { holder, tags: own.map(tagOf) }
+}
+
+function dueInMs({ holder, tags }: Delivery, { volume, assignment, attempts, bootMs, wallMs }: RoundView): number {
+  const never = Number.POSITIVE_INFINITY
+  const everyMs = assignment.holders.includes(holder) ? assignment.everyMs ?? never : never
+  if (everyMs === never && tags.length === 0) return never
+  const attempt = attempts.get(holder)
+  const failure = failureAt(volume, holder)
+  if (failure !== undefined) {
+    if (attempt === undefined || !wasTried(failure, tags)) return 0
+    return attempt.endedMs + Math.min(everyMs, retryMostMs, retryFirstMs * 2 ** (failure.tries - 1)) - bootMs
+  }
+  const newest = currentAt(repositoriesOf(volume), holder)?.snapshots.at(-1)
+  if (tags.length > 0 || newest === undefined) return 0
+  if (attempt !== undefined) return Math.max(attempt.begunMs + everyMs, attempt.endedMs + everyMs * restShare) - bootMs
+  const ageMs = wallMs - (timeMs(newest.at) ?? 0)
+  // A copy from the future was taken by a wrong clock, and may be of any age.
+  return ageMs < 0 ? 0 : everyMs - ageMs
+}
+
+/** What to do now. */
+export function planRound(view: RoundView): RoundPlan {
+  const all = receiversOf(view.assignment).map((holder) => deliveryTo(holder, view))
+  const due = all.filter((delivery) => dueInMs(delivery, view) <= 0)
+  if (due.length === 0) {
+    const waitMs = Math.min(...all.map((delivery) => dueInMs(delivery, view)))
+    return { waitMs: Number.isFinite(waitMs) ? waitMs : undefined }
+  }
+  // Somebody waits for these, perhaps with a Pod that is stopped.
+  const requested = due.filter(({ tags }) => tags.length > 0)
+  if (requested.length > 0) return { deliveries: requested }
+  // Holders that are due soon share the instant, so that the Pods stand still once for all.
+  const soonMs = (view.assignment.everyMs ?? 0) / 2
+  const isSoon = (delivery: Delivery): boolean => failureAt(view.volume, delivery.holder) === undefined && dueInMs(delivery, view) <= soonMs
+  return { deliveries: all.filter((delivery) => due.includes(delivery) || isSoon(delivery)) }
+}

@@ -1,0 +1,37 @@
+// Which snapshots of a repository are kept. It counts periods that have a copy, and goes by the order of rounds, so neither a long pause nor a
+// clock that jumps takes them all. Pure.
+import { timeMs } from '../../objects/times.ts'
+import type { Snapshot } from '../../objects/volumes/copies/record.ts'
+import type { CopyRequest } from '../../objects/volumes/copies/requests.ts'
+import { keptBeforeShrinkingMs, keptLast, keptPeriods } from '../limits.ts'
+
+const atMs = ({ at }: Snapshot): number => timeMs(at) ?? 0
+
+/** The last snapshot of each of the last periods. `newestFirst` is so ordered. */
+function lastOfPeriods(newestFirst: readonly Snapshot[], periodMs: number, count: number): readonly Snapshot[] {
+  const periods = newestFirst.map((snapshot) => Math.floor(atMs(snapshot) / periodMs))
+  return newestFirst.filter((_, index) => periods[index] !== periods[index - 1]).slice(0, count)
+}
+
+/** The last snapshot from before the volume lost more than half of its size, if that is worth keeping: for a while, or as long as it is empty. */
+export function beforeShrinking(snapshots: readonly Snapshot[]): Snapshot | undefined {
+  const newest = snapshots.at(-1)
+  if (newest === undefined) return undefined
+  const larger = snapshots.findLast(({ bytes }) => bytes > 2 * newest.bytes)
+  const isKept = larger !== undefined && (newest.bytes === 0 || atMs(newest) - atMs(larger) <= keptBeforeShrinkingMs)
+  return isKept ? larger : undefined
+}
+
+/** The snapshots that stay, oldest first as they are given. A holder that gets no rounds keeps only what was requested. */
+export function thinned(snapshots: readonly Snapshot[], requests: readonly CopyRequest[], getsRounds: boolean): readonly Snapshot[] {
+  const newestFirst = snapshots.toReversed()
+  const requested = requests.flatMap(({ by, keep = 1 }) =>
+    newestFirst.filter(({ tags = [] }) => tags.some((tag) => tag.startsWith(`${by}/`))).slice(0, keep))
+  const regular = [
+    ...newestFirst.slice(0, keptLast),
+    ...keptPeriods.flatMap(({ periodMs, count }) => lastOfPeriods(newestFirst, periodMs, count)),
+    beforeShrinking(snapshots),
+  ]
+  const kept = new Set([newestFirst[0], ...requested, ...(getsRounds ? regular : [])])
+  return snapshots.filter((snapshot) => kept.has(snapshot))
+}

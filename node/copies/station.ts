@@ -1,0 +1,55 @@
+// All that one machine does for the copies of volumes, put together: it copies its own, fills those that come back, and holds those of others. The daemon loads it
+// when the first of either is asked for.
+import { join } from 'node:path'
+import type { Informer } from '../client/informer.ts'
+import { newPrefix } from '../kubelet/volumes/contents.ts'
+import { makeVolumeFolder, removeVolumeFolder } from '../kubelet/volumes/instant/subvolumes.ts'
+import type { PersistentVolume } from '../objects/generated/core-v1.ts'
+import { Filler } from './filling/filler.ts'
+import { Desk } from './holding/desk.ts'
+import { Holders, type HoldersDeps } from './holding/holders.ts'
+import { Repositories } from './repositories.ts'
+import { Copier } from './rounds/copier.ts'
+import { fingerprintOf } from './rounds/fingerprint.ts'
+import type { RoundDeps } from './rounds/round.ts'
+
+export interface StationDeps extends HoldersDeps, Omit<RoundDeps, 'repositories' | 'fingerprint'> {
+  readonly volumes: Informer<PersistentVolume>
+  readonly cacheDirectory: string
+  readonly fingerprint?: RoundDeps['fingerprint']
+}
+
+export class Station {
+  readonly holders: Holders
+  readonly desk: Desk
+  readonly repositories: Repositories
+  readonly #volumes: Informer<PersistentVolume>
+  readonly #copier: Copier
+  readonly #filler: Filler
+  #unfollow: (() => void) | undefined
+
+  constructor(deps: StationDeps) {
+    this.#volumes = deps.volumes
+    this.holders = new Holders(deps)
+    this.desk = new Desk({ ...deps, holders: this.holders, volumes: () => deps.volumes.cache.list() })
+    this.repositories = new Repositories({ ...deps, holders: this.holders })
+    this.#copier = new Copier({ fingerprint: fingerprintOf, ...deps, repositories: this.repositories, volumes: deps.volumes.cache })
+    const folders = { make: makeVolumeFolder, remove: removeVolumeFolder, workshop: (name: string) => join(deps.volumesDirectory, newPrefix + name) }
+    this.#filler = new Filler({ ...deps, folders, repositories: this.repositories, volumes: deps.volumes.cache })
+  }
+
+  /** Begins with this machine's own volumes, of which the informer has its first list. It holds those of others also before. */
+  async start(): Promise<void> {
+    this.#unfollow = this.#volumes.onChange(({ object }) => {
+      this.#copier.consider(object)
+      this.#filler.consider(object)
+    })
+    await this.#copier.start()
+  }
+
+  async stop(): Promise<void> {
+    this.#unfollow?.()
+    await Promise.all([this.#copier.stop(), this.#filler.stop()])
+    this.holders.close()
+  }
+}
