@@ -171,7 +171,7 @@ for (const { type, isPlain } of setups) {
           const [file, frozen, thawed] = version === 1 ? ['freezer.state', 'FROZEN', 'THAWED'] : ['cgroup.freeze', '1', '0']
           const files = new WardenFiles(bench.wardenDirectory)
           files.prepare()
-          files.notePod(podUid, [])
+          files.notePod(podUid, ['sandbox'])
           writeFileSync(join(bench.wardenDirectory, 'frozen'), `${thawed} ${join(folder, file)}\n`)
           writeFileSync(join(folder, file), frozen)
           const warden = spawn(join(import.meta.dirname, '../../../node/kubelet/unique/warden.sh'), [bench.wardenDirectory], { detached: true, stdio: 'ignore' })

@@ -26,13 +26,21 @@ const tmpfsType = 0x01021994
 const [blockBytes, mebibyte] = [512, 1024 * 1024]
 /** By `--size-only` it leaves alone the content that is there already. */
 const rsyncOptions = ['-aHAX', '--sparse', '--numeric-ids', '--size-only', '--modify-window=-1', '--ignore-missing-args', '--from0', '--files-from=-']
-/** Of rsync: some files could not be copied, and some were gone. */
-const [partialStatus, vanishedStatus] = [23, 24]
+/** Of rsync: some files were gone. */
+const vanishedStatus = 24
 
 const copyOf = (path: string): string => `${instantFolders}/${path}`
 
 function remove(path: string): void {
   if (entryAt(path) !== undefined) rmSync(bytesOf(path), { recursive: true })
+}
+
+/** Has rsync do what is left of these changes. Answers why it failed, if it did. */
+function copyRest(changes: Changes): string | undefined {
+  if (changes.length === 0) return undefined
+  const input = bytesOf(changes.map(([path]) => `${path}\0`).join(''))
+  const { status, stderr, error } = spawnSync('rsync', [...rsyncOptions, '.', instantFolders], { input, maxBuffer: Infinity })
+  return status === 0 || status === vanishedStatus ? undefined : error?.message ?? stderr.toString().trim().slice(0, saidMostChars)
 }
 
 export class Passes {
@@ -64,7 +72,8 @@ export class Passes {
     const quiet = new Set(plan.changed.filter(([, entry]) => isQuiet(entry, listed)).map(([path]) => path))
     const flushMs = quiet.size === 0 ? 0 : this.#flush()
     const settling = this.#copyContent(plan, 0).filter(([path]) => quiet.has(path))
-    if (this.#copyRest(settling, [partialStatus]) && this.#canSettle) this.#settle(settling)
+    // rsync fails in many ways for files that move. A failure that stays is told by the last pass.
+    if (copyRest(settling) === undefined && this.#canSettle) this.#settle(settling)
     return { wasEqual: false, tookMs: performance.now() - startMs - flushMs }
   }
 
@@ -74,7 +83,8 @@ export class Passes {
     const plan = this.#plan()
     const copied = this.#copyContent(plan, cloneLeastBytes)
     if (copied.length < plan.changed.length) throw this.#refusal('other', 'something other than its Pods moves files in it')
-    this.#copyRest(copied, [])
+    const failure = copyRest(copied)
+    if (failure !== undefined) throw this.#refusal('other', `rsync failed: ${failure}`)
     return { wasEqual: plan.gone.length === 0 && copied.length === 0, tookMs: performance.now() - startMs }
   }
 
@@ -158,16 +168,6 @@ export class Passes {
     if (files > 0 && inodes > allowance(ffree, files)) {
       throw this.#refusal('room', `its staging folder needs ${Math.ceil(inodes)} inodes more, the disk has ${ffree}, and ${remedy}`)
     }
-  }
-
-  /** Has rsync do what is left of these changes. False if it ended with a status that is tolerated. */
-  #copyRest(changes: Changes, tolerated: readonly number[]): boolean {
-    if (changes.length === 0) return true
-    const input = bytesOf(changes.map(([path]) => `${path}\0`).join(''))
-    const { status, stderr, error } = spawnSync('rsync', [...rsyncOptions, '.', instantFolders], { input, maxBuffer: Infinity })
-    if (status === 0 || status === vanishedStatus) return true
-    if (status !== null && tolerated.includes(status)) return false
-    throw this.#refusal('other', `rsync failed: ${error?.message ?? stderr.toString().trim().slice(0, saidMostChars)}`)
   }
 
   #settle(changes: Changes): void {
