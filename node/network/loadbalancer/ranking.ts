@@ -2,6 +2,7 @@
 // with an endpoint are the candidates (objects/announcer.ts says which of them announces), and when the one that announced
 // seems gone, another does at once. Where views differ two may announce for a moment; both serve.
 import type { MemberView } from '../../base/views.ts'
+import { plainAddress } from '../../objects/address-ranges.ts'
 import { announcerOf, servingNodes } from '../../objects/services/announcer.ts'
 import { isOwnBalancer } from '../../objects/services/load-balancer.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
@@ -31,11 +32,13 @@ export function heldAddresses(input: RankingInput): readonly string[] {
     if (!isOwnBalancer(service.spec?.type, service.spec?.loadBalancerClass)) continue
     const key = `${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`
     for (const { ip } of service.status?.loadBalancer?.ingress ?? []) {
-      if (ip === undefined || ip === '') continue
+      // As the proxy reads it: `ip` would take 010.0.0.1 for 8.0.0.1.
+      const address = plainAddress(ip ?? '')
+      if (ip === undefined || address === undefined) continue
       const unable = new Set([...input.guests, ...input.strangersTo?.(ip) ?? []])
       const serving = servingNodes(ip, input.slicesOf(key), input.nodeByAddress, unable).filter((name) => alive.has(name))
       // Nobody who may answer has an endpoint: somebody still leads to those of guests, or tells clients that there is none, by refusing.
-      if (announcerOf(service, ip, serving.length > 0 ? serving : liveNodes.filter((name) => !unable.has(name))) === input.self) held.add(ip)
+      if (announcerOf(service, ip, serving.length > 0 ? serving : liveNodes.filter((name) => !unable.has(name))) === input.self) held.add(address)
     }
   }
   return [...held].sort()

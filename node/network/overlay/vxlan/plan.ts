@@ -1,7 +1,7 @@
 // What the kernel must know so that Pods of different machines reach each other: one VXLAN device, and for each other machine
 // a route to its Pods, a neighbour and a forwarding entry. Pure. Addresses follow from Pod CIDRs, so nothing is negotiated. IPv6
 // packets of Pods go the same way, by routes of their own; between the machines the tunnel is IPv4.
-import { addressRange, addressText } from '../../../objects/address-ranges.ts'
+import { addressRange, addressText, plainAddress } from '../../../objects/address-ranges.ts'
 import { podRangeIpv6 } from '../../../objects/services/ip-families.ts'
 import type { OverlayNode } from '../backend.ts'
 import { hardwareAddress, networkAddress } from '../ranges.ts'
@@ -35,6 +35,8 @@ export function deviceAddressIpv6(podCidr: string): string | undefined {
 /** What is wanted for every machine but this one. */
 export function overlayPeers(nodes: readonly OverlayNode[], self: string): readonly OverlayPeer[] {
   return nodes
+    // The API takes any text as a Node's address, and here it becomes part of commands.
+    .map((node) => ({ ...node, address: plainAddress(node.address) ?? '' }))
     .filter((node) => node.name !== self && node.address !== '' && node.podCidr !== '')
     .map((node) => ({ address: node.address, podCidr: node.podCidr, gateway: networkAddress(node.podCidr), mac: macOf(node.podCidr) }))
     .sort((a, b) => (a.podCidr < b.podCidr ? -1 : 1))

@@ -25,6 +25,11 @@ describe('network / load balancer / ranking', () => {
     const without = { members: names.map((name) => member(name, name === order[0] ? 'suspect' : 'alive')) }
     deepEqual(holders(everywhere, without).filter((name) => name !== order[0]), [order[1]])
   })
+  it('holds an address in its plain form, and none that `ip` would read otherwise', () => {
+    const status = { loadBalancer: { ingress: [{ ip: '010.0.0.7' }, { ip: '-force' }, { ip: '2001:DB8:0::7' }] } }
+    const services = [{ metadata: { name: 'web', namespace: 'default' }, spec: { type: 'LoadBalancer' }, status }]
+    deepEqual(names.flatMap((name) => heldAddresses(input(name, everywhere, { services }))), ['2001:db8::7'])
+  })
   it('only peers with a ready endpoint are asked; without any, some peer refuses', () => {
     deepEqual(holders([slice(['peer-2', true], ['peer-3', false])]), ['peer-2'])
     equal(holders([]).length, 1)

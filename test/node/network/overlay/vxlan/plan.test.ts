@@ -12,6 +12,9 @@ describe('network / overlay / vxlan / plan', () => {
   it('wants every other machine that has Pods', () => {
     deepEqual(overlayPeers(nodes, 'a'), [{ address: '192.0.2.2', podCidr: '10.244.1.0/24', gateway: '10.244.1.0', mac: '02:00:0a:f4:01:00' }])
   })
+  it('leaves out a Node whose address is none, and would be further commands', () => {
+    deepEqual(overlayPeers([{ name: 'b', address: '192.0.2.2\nfdb flush dev shoal.vx', podCidr: '10.244.1.0/24' }], 'a'), [])
+  })
   it('hardware addresses are local and differ', () => equal(macOf('10.244.255.0/24'), '02:00:0a:f4:ff:00'))
   it('a machine that moved is taken down at its old address and put up at its new one', () => {
     const before = overlayPeers(nodes, 'a')
