@@ -3,7 +3,7 @@
 // fetches nothing. It is for machines of this processor and this release of Debian or Ubuntu.
 import { mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { runCommand } from '../../platform/processes.ts'
 import { bundleFailed } from '../errors.ts'
 import { buildImage, busyboxRecipe, nginxRecipe, pauseRecipe } from '../machines/images.ts'
@@ -61,7 +61,7 @@ export async function makeBundle({ project, node, archive, packages }: BundleOpt
       progress.step(`${wanted.length} Debian packages are downloaded`)
     }
     for (const [name, recipe] of packages.length > 0 ? bundledImages : []) await buildImage(recipe, join(tree, 'bundle/images', `${name}.tar`), join(work, 'for-images'))
-    await must('write the archive', 'tar', ['--owner=0', '--group=0', '-I', 'gzip -1', '-cf', `${archive}.part`, '-C', work, 'shoal'], process.cwd())
+    await must('write the archive', 'tar', ['--owner=0', '--group=0', '-I', 'gzip -1', '-cf', resolve(`${archive}.part`), '-C', work, 'shoal'], process.cwd())
     renameSync(`${archive}.part`, archive)
     progress.step(`${archive} is written`)
   } finally {

@@ -2,7 +2,7 @@
 // Debian's tools want to know of them. What happens when it is installed, upgraded and removed is told by the scripts in debian/.
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { runCommand } from '../../platform/processes.ts'
 import { bundleFailed } from '../errors.ts'
 import type { Progress } from '../progress.ts'
@@ -81,7 +81,7 @@ export async function makeDebianPackage({ project, node, archive, now, staysHere
     for (const script of scripts) chmodSync(join(root, 'DEBIAN', script), 0o755)
     // What a private umask made would be closed to the users of the machine.
     await must('open the package to all users', 'chmod', ['--recursive', 'u=rwX,go=rX', root])
-    await must('write the package', 'dpkg-deb', ['--root-owner-group', ...(staysHere ? ['-Znone'] : ['-Zgzip', '-z3']), '--build', root, `${archive}.part`])
+    await must('write the package', 'dpkg-deb', ['--root-owner-group', ...(staysHere ? ['-Znone'] : ['-Zgzip', '-z3']), '--build', root, resolve(`${archive}.part`)])
     renameSync(`${archive}.part`, archive)
     progress.step(`${archive} is written`)
   } finally {

@@ -26,6 +26,9 @@ export async function archiveNames(archive: string, shown = archive): Promise<re
   const names = namesIn(await read(archive, 'index.json'), await read(archive, 'manifest.json'))
   if (names === undefined) throw imageLoadFailed.make({ archive: shown, reason: 'it has neither the index.json nor the manifest.json of an image archive' })
   if (names.length === 0) throw imageLoadFailed.make({ archive: shown, reason: 'it does not say what its image is called. Name it when you write it: `docker save app:1`, `skopeo copy … oci-archive:app.tar:app:1`' })
+  // `ctr` gets the names as arguments.
+  const optionLike = names.find((name) => name.startsWith('-'))
+  if (optionLike !== undefined) throw imageLoadFailed.make({ archive: shown, reason: `${JSON.stringify(optionLike)} is not the name of an image` })
   return names
 }
 

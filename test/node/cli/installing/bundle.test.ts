@@ -22,6 +22,13 @@ describe('cli / installing / bundle', () => {
     match(steps.at(-1) ?? '', /shoal\.tar\.gz is written/)
   })
 
+  it('is a file of this machine, though tar would take its name for that of another', async () => {
+    const before = process.cwd()
+    process.chdir(small.folder)
+    await makeBundle({ project: small.project, node: small.node, archive: '-of-12:30.tar.gz', packages: [] }, { step: () => undefined }).finally(() => process.chdir(before))
+    equal(existsSync(join(small.folder, '-of-12:30.tar.gz')), true)
+  })
+
   it('says what could not be fetched, and writes nothing', async () => {
     const archive = join(small.folder, 'shoal.tar.gz')
     await rejects(makeBundle({ project: small.project, node: small.node, archive, packages: ['no-such-package-of-debian'] }, { step: () => undefined }), (error) => bundleFailed.is(error))

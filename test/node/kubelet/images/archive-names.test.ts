@@ -30,5 +30,6 @@ describe('kubelet / images / archive-names', () => {
     writeFileSync(join(folder, 'text'), 'hello')
     await rejects(archiveNames(join(folder, 'text')), /has neither the index.json nor the manifest.json/)
     await rejects(archiveNames(writeImageArchive(folder, { 'index.json': index({ 'org.opencontainers.image.ref.name': '1' }) })), /does not say what its image is called/)
+    await rejects(archiveNames(writeImageArchive(folder, dockerManifest('--local'))), /"--local" is not the name of an image/)
   })
 })
