@@ -1,6 +1,6 @@
 // What is in the folders of volumes that Shoal made, as archives: all of it out of one, and all of it into one that nobody uses. An archive
 // is of one instant wherever that can be had (instant/instants.ts).
-import { readdir, rename, rm, stat } from 'node:fs/promises'
+import { readdir, rename, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PassThrough, type Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
@@ -9,7 +9,7 @@ import { messageOf } from '../../base/errors.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { feed, mustSucceed, outputOf } from '../../platform/piped-programs.ts'
 import { kubeletRefused } from '../errors.ts'
-import { makeVolumeFolder } from './instant/subvolumes.ts'
+import { makeVolumeFolder, removeVolumeFolder } from './instant/subvolumes.ts'
 import type { VolumeInstants } from './instant/types.ts'
 
 /** No volume has a name that begins so. */
@@ -45,7 +45,7 @@ export class VolumeContents {
       const path = join(this.#deps.volumesDirectory, entry)
       const name = entry.startsWith(oldPrefix) ? entry.slice(oldPrefix.length) : undefined
       if (name !== undefined && await this.#find(name) === undefined) await rename(path, this.#folder(name))
-      else if ([copyPrefix, newPrefix, oldPrefix].some((prefix) => entry.startsWith(prefix))) await rm(path, { recursive: true, force: true })
+      else if ([copyPrefix, newPrefix, oldPrefix].some((prefix) => entry.startsWith(prefix))) await removeVolumeFolder(path)
     }
   }
 
@@ -90,9 +90,9 @@ export class VolumeContents {
         await rename(old, folder)
         throw error
       })
-      await rm(old, { recursive: true, force: true })
+      await removeVolumeFolder(old)
     } finally {
-      await rm(next, { recursive: true, force: true })
+      await removeVolumeFolder(next)
       this.#replacing.delete(name)
     }
   }

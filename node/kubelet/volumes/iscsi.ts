@@ -36,6 +36,13 @@ export function diskOf({ iqn, lun, targetPortal, portals = [], iscsiInterface }:
   return { iqn, lun, portals: [...new Set([targetPortal, ...portals].map(withPort))], iface: iscsiInterface ?? 'default' }
 }
 
+/** open-iscsi makes folders of these names, and writes them into files of settings; the type names the programs that format and mount. */
+function checkDisk(volume: string, { iqn, portals, iface }: IscsiDisk, type: string): void {
+  const wrong = [iqn, iface, ...portals].find((name) => /^[-.]|[/,\s\p{Control}]/u.test(name))
+  if (wrong !== undefined) throw volumeFailed.make({ volume, reason: `iscsi: ${JSON.stringify(wrong)} is not the name of a target, a portal or an interface` })
+  if (!/^[a-z][a-z0-9_]*$/.test(type)) throw volumeFailed.make({ volume, reason: `iscsi: the fsType ${JSON.stringify(type)} is not the name of a file system, as ext4 or xfs are` })
+}
+
 /** Makes the kind `iscsi`, of Pods and of persistent volumes. */
 export const iscsiKind = (deps: VolumeKindDeps, sessions = sessionsFolder): VolumeKind => new Iscsi(deps, sessions)
 
@@ -44,11 +51,12 @@ class Iscsi implements VolumeKind {
   readonly isApart = true
   readonly #deps: VolumeKindDeps
   readonly #sessions: string
-  readonly #ownership = new GroupOwnership()
+  readonly #ownership: GroupOwnership
 
   constructor(deps: VolumeKindDeps, sessions: string) {
     this.#deps = deps
     this.#sessions = sessions
+    this.#ownership = new GroupOwnership(deps.recorder)
   }
 
   serves(wanted: PodVolume): boolean {
@@ -63,10 +71,11 @@ class Iscsi implements VolumeKind {
     if (source === undefined || await isMountPoint(folder)) return folder
     const isReadOnly = source.readOnly === true || claimOf(pod, wanted.volume)?.readOnly === true
     const disk = diskOf(source)
+    const type = source.fsType === undefined || source.fsType === '' ? 'ext4' : source.fsType
+    checkDisk(name, disk, type)
     await this.#record(uid, name, disk)
     await logIn(name, disk, await this.#credentials(wanted, source), signal)
     const device = await this.#device(name, disk, signal)
-    const type = source.fsType === undefined || source.fsType === '' ? 'ext4' : source.fsType
     const isInUse = (await readFile('/proc/self/mounts', 'utf8')).includes(`${device} `)
     if (!isInUse) await ensureFileSystem(name, device, type, isReadOnly, signal)
     await mkdir(folder, { recursive: true, mode: 0o750 })
@@ -123,7 +132,12 @@ class Iscsi implements VolumeKind {
     const namespace = ('namespace' in secretRef ? secretRef.namespace : undefined) ?? identityOf(pod).namespace
     const secret = await readObject<Secret>(this.#deps.transport, `/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets/${encodeURIComponent(secretRef.name ?? '')}`)
     if (secret === undefined) throw volumeFailed.make({ volume: name, reason: `iscsi: secret "${secretRef.name}" not found` })
-    const settings = Object.entries(secret.data ?? {}).filter(([key]) => key.startsWith('node.session.auth.')).map(([key, value]) => [key, Buffer.from(value, 'base64').toString()] as const)
+    // `echo … | base64` leaves a line end.
+    const textOf = (value: string): string => Buffer.from(value, 'base64').toString().replace(/\r?\n$/, '')
+    const settings = Object.entries(secret.data ?? {}).filter(([key]) => key.startsWith('node.session.auth.')).map(([key, value]) => [key, textOf(value)] as const)
+    // A second line would be a further setting in open-iscsi's file.
+    const [broken] = settings.find(([, text]) => /[\n\r\0]/.test(text)) ?? []
+    if (broken !== undefined) throw volumeFailed.make({ volume: name, reason: `iscsi: ${broken} in the secret "${secretRef.name}" must be one line of text` })
     return [['node.session.auth.authmethod', 'CHAP'], ...settings]
   }
 }

@@ -3,11 +3,11 @@
 import { volumeFailed } from '../errors.ts'
 import { GroupOwnership } from './group-ownership.ts'
 import { typeOfPath } from './guarded-paths.ts'
-import type { VolumeKind } from './types.ts'
+import type { VolumeKind, VolumeKindDeps } from './types.ts'
 
 /** Makes the kind `local`. */
-export function localKind(): VolumeKind {
-  const ownership = new GroupOwnership()
+export function localKind({ recorder }: Pick<VolumeKindDeps, 'recorder'>): VolumeKind {
+  const ownership = new GroupOwnership(recorder)
   return {
     isReadOnly: false,
     hasDevices: true,

@@ -3,7 +3,7 @@
 // point is no guard: a folder that is immutable, as people make those for disks, is refused for another reason, and then emptied.
 import { readFile, realpath, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { ifMissing } from '../../platform/failures.ts'
+import { failureCode, ifMissing } from '../../platform/failures.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { folderInUse } from '../errors.ts'
 
@@ -55,7 +55,10 @@ export async function removeUnmounted(folder: string): Promise<void> {
   const [mount] = await mountsIn(folder)
   if (mount !== undefined) throw folderInUse.make({ folder, mount, reason: 'it is none of the kubelet\'s own mounts' })
   // rm does not follow links; so it stays on our own ground.
-  await rm(folder, { recursive: true, force: true })
+  await rm(folder, { recursive: true, force: true }).catch(async (error: unknown) => {
+    // A Pod can make paths that are longer than the kernel takes; only the program goes down step by step.
+    if (failureCode(error) !== 'ENAMETOOLONG' || (await runCommand('rm', ['-rf', '--one-file-system', '--', folder])).status !== 0) throw error
+  })
 }
 
 /** Unmounts what is mounted in the folder, and removes it. Rejects with folderInUse, and removes nothing, if a mount stays. */

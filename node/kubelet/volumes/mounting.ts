@@ -21,6 +21,7 @@ export interface WantedMount {
   /** The Pod's name for the volume. */
   readonly volume: string
   readonly type: string
+  /** It must not begin with a dash: `mount` hands it to its helper as it is. */
   readonly source: string
   /** It is there already. */
   readonly folder: string
@@ -31,7 +32,8 @@ export interface WantedMount {
 
 /** Mounts it; the signal ends the attempt. Throws volumeFailed. */
 export async function mountFor({ volume, type, source, folder, options, helper }: WantedMount, signal: AbortSignal): Promise<void> {
-  const { status, stderr } = await runCommand('mount', ['-t', type, ...(options.length === 0 ? [] : ['-o', options.join(',')]), source, folder], { timeoutMs: mountTimeoutMs, signal })
+  const settings = ['-t', type, ...(options.length === 0 ? [] : ['-o', options.join(',')])]
+  const { status, stderr } = await runCommand('mount', [...settings, '--', source, folder], { timeoutMs: mountTimeoutMs, signal })
   // One that was killed may have come to its end all the same.
   if (status === 0 || await isMountPoint(folder)) return
   const isWithoutHelper = helper !== undefined && (await Promise.all(['/sbin', '/usr/sbin'].map((bin) => stat(`${bin}/${helper.program}`).catch(ifMissing(undefined))))).every((found) => found === undefined)

@@ -1,5 +1,6 @@
 // What the kubelet asks of a kind of volume, and what it hands to it. The Pod worker knows volumes only by this: where one lies on
 // this machine, or why it cannot be had. Kinds are listed in registry.ts.
+import type { EventRecorder } from '../../client/event-recorder.ts'
 import type { Transport } from '../../client/types.ts'
 import type { PersistentVolume, Pod, Volume } from '../../objects/generated/core-v1.ts'
 import type { PodObjects } from '../objects-reader.ts'
@@ -40,6 +41,8 @@ export interface VolumeKindDeps {
   readonly tokens: TokenKeeper
   /** For what a volume refers to and its Pod does not. */
   readonly transport: Transport
+  /** For what a Pod is told though its volume is ready. */
+  readonly recorder?: EventRecorder | undefined
   readonly folders: VolumeFolders
   readonly contents: Pick<VolumeContents, 'isReplacing'>
   /** The Pod's folder on disk. */

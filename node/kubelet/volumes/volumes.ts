@@ -6,6 +6,7 @@ import { AssertionError } from '../../../protocol/base/assert.ts'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Metrics } from '../../base/metrics.ts'
+import type { EventRecorder } from '../../client/event-recorder.ts'
 import type { Transport } from '../../client/types.ts'
 import type { Container, Node, Pod, Volume } from '../../objects/generated/core-v1.ts'
 import { claimOf } from '../../objects/volumes/claims.ts'
@@ -34,6 +35,7 @@ export interface VolumeDeps {
   readonly transport: Transport
   readonly clock: Pick<Clock, 'bootMs'>
   readonly metrics: Metrics
+  readonly recorder?: EventRecorder | undefined
   /** This peer's Node, as far as it is known. */
   readonly node: () => Node | undefined
   /** Without it there are no archives of volumes. */

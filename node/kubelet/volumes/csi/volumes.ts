@@ -3,6 +3,7 @@
 // to one volume happens in order, and to others meanwhile.
 import { mkdir, stat } from 'node:fs/promises'
 import { type Clock, delay, timestamp } from '../../../base/clock.ts'
+import type { EventRecorder } from '../../../client/event-recorder.ts'
 import type { Transport } from '../../../client/types.ts'
 import type { Secret, SecretReference } from '../../../objects/generated/core-v1.ts'
 import type { CSIDriver, VolumeAttachment } from '../../../objects/generated/storage-v1.ts'
@@ -13,7 +14,7 @@ import { csiAttachLookMs } from '../../limits.ts'
 import { readObject } from '../../objects-reader.ts'
 import { oneByOne } from '../../one-by-one.ts'
 import { identityOf, type Refusal } from '../../view.ts'
-import { giveToGroup } from '../group-ownership.ts'
+import { giveToGroup, tellOfPassedOver } from '../group-ownership.ts'
 import { roomAt } from '../guarded-paths.ts'
 import type { Room } from '../guarded-paths.ts'
 import { isMountPoint } from '../mount-table.ts'
@@ -32,6 +33,7 @@ export interface CsiVolumesDeps {
   readonly transport: Transport
   readonly clock: Clock
   readonly tokens: TokenKeeper
+  readonly recorder?: EventRecorder | undefined
   readonly drivers: Pick<CsiDrivers, 'get' | 'expect' | 'recount'>
   readonly used: Pick<UsedVolumes, 'take' | 'isAttached' | 'release'>
   readonly places: CsiPlaces
@@ -99,7 +101,9 @@ export class CsiVolumes {
       await checkPublished(driver.name, publish.targetPath, source.isDevice)
       const group = groupToGive(wanted.pod, source, declared, driver)
       report(async () => `all that is in the volume is given to the group ${group}`)
-      if (group !== undefined) await giveToGroup(publish.targetPath, group, wanted.pod.spec?.securityContext?.fsGroupChangePolicy === 'OnRootMismatch')
+      const onlyOnMismatch = wanted.pod.spec?.securityContext?.fsGroupChangePolicy === 'OnRootMismatch'
+      const passedOver = group === undefined ? undefined : await giveToGroup(publish.targetPath, group, onlyOnMismatch)
+      tellOfPassedOver(this.#deps.recorder, wanted.pod, wanted.volume.name, passedOver)
       await places.notePublished(placed, 'done')
     })
   }

@@ -1,18 +1,21 @@
 // The content of volumes on real folders, given to the Pod's group. Needs root.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
-import { lstatSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { existsSync, lstatSync, mkdirSync, mkdtempSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { giveToGroup } from '../../../../node/kubelet/volumes/group-ownership.ts'
+import { giveToGroup, GroupOwnership } from '../../../../node/kubelet/volumes/group-ownership.ts'
+import { removeFolder } from '../../../../node/kubelet/volumes/mount-table.ts'
 import { hungMount } from '../../../support/hung-mount.ts'
+import { makePod } from '../../../support/pod-fixtures.ts'
 
 describe('kubelet / volumes / group ownership', () => {
   let folder: string
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'shoal-group-'))
   })
-  afterEach(() => rmSync(folder, { recursive: true, force: true }))
+  afterEach(() => removeFolder(folder))
 
   it('gives everything inside to the group, and follows no link', async () => {
     const root = join(folder, 'data')
@@ -28,6 +31,26 @@ describe('kubelet / volumes / group ownership', () => {
     const before = lstatSync(join(root, 'later')).mode
     await giveToGroup(root, 1234, true)
     equal(lstatSync(join(root, 'later')).mode, before)
+  })
+
+  it('gives files whose names are not UTF-8, and those with paths longer than the kernel takes', async () => {
+    const long = 'x'.repeat(250)
+    const script = `mkdir "$(printf 'caf\\351')"; touch "$(printf 'caf\\351/th\\351')"; for i in $(seq 20); do mkdir ${long}; cd -P ${long}; done; touch deep`
+    execFileSync('bash', ['-ec', script], { cwd: folder })
+    equal(await giveToGroup(folder, 1234, false), undefined)
+    equal(execFileSync('find', [folder, '!', '-gid', '1234'], { encoding: 'utf8' }), '')
+    await removeFolder(folder)
+    equal(existsSync(folder), false)
+  })
+
+  it('passes over what cannot be given, tells the Pod, and lets it start', async () => {
+    for (const name of ['fixed', 'free']) writeFileSync(join(folder, name), '')
+    execFileSync('mount', ['--bind', '-o', 'ro', join(folder, 'fixed'), join(folder, 'fixed')])
+    const told: string[] = []
+    const ownership = new GroupOwnership({ event: (_about, _type, reason, message) => void told.push(`${reason}: ${message}`) })
+    await ownership.give(makePod({ securityContext: { fsGroup: 2000 } }), 'v', folder)
+    deepEqual([statSync(join(folder, 'free')).gid, statSync(folder).gid], [2000, 2000])
+    deepEqual(told, ['FailedFsGroup: the Pod starts, but not all files of its volume "v" could be given to the group 2000: "./fixed": EROFS'])
   })
 
   it('says what is wrong, and gives up where nobody answers, while this process goes on (FUSE)', async () => {

@@ -68,10 +68,20 @@ describe('kubelet / volumes / iscsi', () => {
     await kind.tearDown('one')
     equal(existsSync(join(folder, 'said')), false)
   })
+  it('hands no program a name that would be an option, a path or a second setting', async () => {
+    for (const more of [{ targetPortal: '-d8' }, { portals: ['nas,1'] }, { iscsiInterface: '../../x' }, { iqn: 'iqn.2000-01.a:../../b' }, { iqn: 'iqn\niqn.2000-01.a:b' }]) {
+      await rejects(setUp('one', more), /is not the name of a target, a portal or an interface/)
+    }
+    for (const fsType of ['/../../tmp/x', 'ext4,nfs', 'fuse.sh', '-v']) await rejects(setUp('one', { fsType }), /is not the name of a file system/)
+    equal(existsSync(join(folder, 'pods/one')), false)
+    api.put('/api/v1/namespaces/default/secrets', { metadata: { name: 'chap' }, data: { 'node.session.auth.username': btoa('me\nnode.startup = automatic') } })
+    await rejects(setUp('one', { chapAuthSession: true, secretRef: { name: 'chap' } }), /node.session.auth.username in the secret "chap" must be one line/)
+    equal(existsSync(join(folder, 'said')), false)
+  })
   it('proves who it is by the Secret', async () => {
     const chap = { chapAuthSession: true, secretRef: { name: 'chap' } }
     await rejects(setUp('one', chap), /secret "chap" not found/)
-    api.put('/api/v1/namespaces/default/secrets', { metadata: { name: 'chap' }, data: { 'node.session.auth.username': btoa('me'), other: '' } } as never)
+    api.put('/api/v1/namespaces/default/secrets', { metadata: { name: 'chap' }, data: { 'node.session.auth.username': btoa('me\n'), other: '' } } as never)
     await setUp('one', chap)
     deepEqual(said().slice(2, 4), ['-o update -n node.session.auth.authmethod -v CHAP', '-o update -n node.session.auth.username -v me'])
   })

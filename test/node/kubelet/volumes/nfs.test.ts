@@ -1,6 +1,6 @@
 // NFS volumes with a stand-in for `mount`, and with a mount whose server is gone. Needs root. A real server is in test/machines.
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Volume } from '../../../../node/objects/generated/core-v1.ts'
@@ -55,10 +55,17 @@ describe('kubelet / volumes / nfs', () => {
     mountDoes(`echo "$@" >> ${join(folder, 'said')}; for folder; do :; done; exec /bin/mount -t tmpfs tmpfs "$folder"`)
     const pod = makePod({ volumes: [volume] })
     for (let i = 0; i < 2; i++) equal(await kind.setUp({ pod, volume }, context()), place())
-    equal(readFileSync(join(folder, 'said'), 'utf8'), `-t nfs -o retry=0 nas:/data ${place()}\n`)
+    equal(readFileSync(join(folder, 'said'), 'utf8'), `-t nfs -o retry=0 -- nas:/data ${place()}\n`)
     // Of another daemon, which knows nothing of what this one did.
     await nfsKind({ podDirectory: (uid: string) => join(folder, uid) } as never).tearDown('uid-1')
     equal(await isMountPoint(place()), false)
+  })
+  it('never hands mount a server that it would read as something else', async () => {
+    mountDoes(`touch ${join(folder, 'said')}`)
+    for (const server of ['-ofoo', '--bind', 'LABEL=root', '/etc', 'nas,addr=192.0.2.1', 'nas\n']) {
+      await rejects(kind.setUp({ pod: makePod(), volume: { name: 'v', nfs: { server, path: '/x' } } }, context()), /the NFS server ".*" is neither a host name nor an address/)
+    }
+    equal(existsSync(join(folder, 'said')), false)
   })
   it('says why it cannot, and which package is missing', async () => {
     mountDoes('echo "mount.nfs: Connection refused" >&2; exit 32')
