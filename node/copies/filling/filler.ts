@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { type Clock, delay, timestamp } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
+import { unlessAborted } from '../../base/unless-aborted.ts'
 import { WorkQueue, type WorkResult } from '../../base/work-queue.ts'
 import type { Client } from '../../client/client.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
@@ -109,7 +110,7 @@ export class Filler {
     const reasons = new Map<string, string>()
     for (const copies of Map.groupBy(sources, instantOf).values()) {
       for (let tries = 0; tries < triesOfInstant; tries++) {
-        if (tries > 0) await delay(this.#deps.clock, pauseMs, signal)
+        if (tries > 0) await unlessAborted(delay(this.#deps.clock, pauseMs), signal)
         for (const copy of copies) {
           try {
             await this.#unpack(volume, copy, signal)
