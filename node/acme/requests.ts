@@ -44,7 +44,8 @@ function takeOver({ defaults, interceptors }: Library['axios']): void {
     const call = calls.getStore()
     const route = await routeTo(new URL(config.url ?? ''), call?.ca)
     Object.assign(call ?? {}, { route })
-    return Object.assign(config, { httpAgent: route.agent, httpsAgent: route.agent, signal: call?.signal, validateStatus: null })
+    // axios would take the proxy out of an agent, or choose one by rules of its own.
+    return Object.assign(config, { transport: route, signal: call?.signal, validateStatus: null })
   })
   interceptors.response.use((answer) => {
     const header: unknown = answer.headers['retry-after']

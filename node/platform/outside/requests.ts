@@ -1,9 +1,10 @@
 // HTTP requests to servers outside the cluster, on the route that route.ts chooses. Node's agents speak to the proxy.
 import { hash } from 'node:crypto'
-import { Agent as PlainAgent, type IncomingMessage, request as plainRequest } from 'node:http'
+import { Agent as PlainAgent, type ClientRequest, type IncomingMessage, request as plainRequest, type RequestOptions } from 'node:http'
 import { Agent as SecureAgent, request as secureRequest } from 'node:https'
 import { Readable } from 'node:stream'
 import { createSecureContext } from 'node:tls'
+import { urlToHttpOptions } from 'node:url'
 import { messageOf } from '../../base/errors.ts'
 import { failureCode } from '../failures.ts'
 import { proxyFailed } from './errors.ts'
@@ -16,7 +17,8 @@ const statusWithoutBody = new Set([204, 205, 304])
 
 /** The way to one server. */
 export interface Route {
-  readonly agent: PlainAgent
+  /** As that of node:https. */
+  request(options: RequestOptions, answered: (answer: IncomingMessage) => void): ClientRequest
   /** What a request failed with, or SHOAL_PROXY_FAILED if the fault is the proxy's. */
   explain(error: unknown): unknown
 }
@@ -36,8 +38,9 @@ function routeThrough(proxy: URL | undefined, url: URL, ca: string): Route {
     : new PlainAgent({ proxyEnv, keepAlive: true })
   // The agent's own timeout would also end the wait for a slow proxy.
   agent.on('free', (socket) => socket.setTimeout(idleMs))
+  const request = url.protocol === 'https:' ? secureRequest : plainRequest
   return {
-    agent,
+    request: (options, answered) => request({ ...options, agent }, answered),
     explain: (error) => {
       const why = faultOfProxy(error)
       return proxy === undefined || why === undefined ? error : proxyFailed.make({ proxy: proxy.host, host: url.host, why }, error)
@@ -73,13 +76,12 @@ export interface OutsideRequest {
 /** Sends one request, and resolves with the head of its answer. Throws SHOAL_BAD_PROXY, SHOAL_PROXY_FAILED, or Node's own errors. */
 export async function askOutside(url: URL, { method, headers, body, signal, ca }: OutsideRequest): Promise<IncomingMessage> {
   const route = await routeTo(url, ca)
-  const request = url.protocol === 'https:' ? secureRequest : plainRequest
   signal?.throwIfAborted()
   return new Promise((resolve, reject) => {
     // While a proxy is silent, Node tells of an abort only when it has a connection.
     const giveUp = (): void => reject(signal?.reason)
     signal?.addEventListener('abort', giveUp, { once: true })
-    const sent = request(url, { method, headers, signal, agent: route.agent }, resolve)
+    const sent = route.request({ ...urlToHttpOptions(url), method, headers, signal }, resolve)
     sent.on('error', (error) => reject(route.explain(error)))
     sent.on('close', () => signal?.removeEventListener('abort', giveUp))
     sent.end(body)
