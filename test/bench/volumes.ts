@@ -1,6 +1,6 @@
 // What volumes of a storage driver cost: how much later a Pod is Ready that has one, how long until a StatefulSet runs elsewhere with its data
 // when its machine is killed, and whether Pods wait for each other's drivers. The driver is the tests' own; its volumes are folders, so that
-// hardly any of the time is the driver's.
+// hardly any of the time is the driver's. Before that, what copies of `local-path` volumes cost (parts/volume-copies.ts).
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Client } from '../../node/client/client.ts'
@@ -9,6 +9,7 @@ import type { PersistentVolumeClaimSpec, Pod, Volume } from '../../node/objects/
 import { ClusterStorage, diskClass } from '../support/csi/cluster-storage.ts'
 import { BenchCluster, describeLoad, isServing, secondsUntil } from './cluster.ts'
 import { answer, benchOptions, count, type Figure, timerSpread } from './figures.ts'
+import { copiesFigures } from './parts/volume-copies.ts'
 import { compared, inTurns } from './turns.ts'
 
 const bounds = { withVolumeRatio: 2.5, movedSeconds: 20 } as const
@@ -123,6 +124,7 @@ async function crowded(client: Client, peer: string, storage: ClusterStorage, po
 async function main(): Promise<number> {
   const options = benchOptions(process.argv.slice(2))
   const say = (line: string): void => void (options.json ? process.stderr : process.stdout).write(`${line}\n`)
+  const ofCopies = await copiesFigures(options.quick, say)
   const cluster = await BenchCluster.open(undefined)
   let storage: ClusterStorage | undefined
   try {
@@ -132,6 +134,7 @@ async function main(): Promise<number> {
     const [[peer, client] = []] = clients
     if (peer === undefined || client === undefined) throw new Error('the cluster has no peer')
     const figures = [
+      ...ofCopies,
       ...(await startsLater(client, storage, options.quick ? 2 : 10, say)),
       ...(await moves(cluster, clients, storage, options.quick ? 1 : 3, say)),
       ...(await crowded(client, peer, storage, options.quick ? 10 : crowd, say)),

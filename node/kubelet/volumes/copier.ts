@@ -1,7 +1,8 @@
 // Fills new volumes of this peer that begin as copies of others: snapshots, and what is restored from them. The copy gets its place as a whole,
 // and then the volume says that it is complete; so a daemon that is killed at any step is followed by one that begins again or goes on.
-import { rename, rm, stat } from 'node:fs/promises'
+import { rename, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { required } from '../../../protocol/base/assert.ts'
 import { type Clock, timestamp } from '../../base/clock.ts'
 import type { Client } from '../../client/client.ts'
 import { isNotFound } from '../../client/errors.ts'
@@ -12,9 +13,9 @@ import { homeOf } from '../../objects/volumes/matching.ts'
 import { copiedAt, copyOf, isToBeCopied } from '../../objects/volumes/snapshots.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { newPrefix } from './contents.ts'
-import { copyAsItIs } from './instant/instants.ts'
+import { removeVolumeFolder } from './instant/subvolumes.ts'
 import type { VolumeInstants } from './instant/types.ts'
-import { makeFolder, ownFolder } from './local-path.ts'
+import { ownFolder } from './local-path.ts'
 
 /** Whether this peer has to fill the volume now. */
 export const isToFill = (volume: PersistentVolume, nodeName: string): boolean =>
@@ -33,13 +34,9 @@ export async function fillVolume({ client, clock, instants }: CopierDeps, volume
   const isThere = (path: string): Promise<boolean> => stat(path).then(() => true, ifMissing(false))
   const begun = timestamp(clock.wallMs())
   if (!await isThere(folder)) {
-    const source = join(volumesDirectory, annotations?.[copyOf] ?? '')
     const next = join(volumesDirectory, newPrefix + name)
-    await rm(next, { recursive: true, force: true })
-    // One that no Pod has used yet is empty.
-    if (instants !== undefined) await instants.copyTo(annotations?.[copyOf] ?? '', next)
-    else if (await isThere(source)) await copyAsItIs(source, next)
-    else await makeFolder(next)
+    await removeVolumeFolder(next)
+    await required(instants, 'what takes instants').copyTo(annotations?.[copyOf] ?? '', next)
     await rename(next, folder)
   }
   try {

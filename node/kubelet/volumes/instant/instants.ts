@@ -43,8 +43,13 @@ interface Places extends OwnVolume {
 
 const isThere = (path: string): Promise<boolean> => lstat(path).then(() => true, ifMissing(false))
 
+async function flush(folder: string): Promise<void> {
+  const { status, stderr } = await runCommand('sync', ['--file-system', '--', folder])
+  if (status !== 0) throw pathFailed.make({ path: folder, reason: `its disk cannot be written: ${stderr.trim()}` })
+}
+
 /** Copies file by file, with owners, times and all attributes. Rejects with pathFailed. */
-export async function copyAsItIs(folder: string, target: string): Promise<void> {
+async function copyAsItIs(folder: string, target: string): Promise<void> {
   await makeVolumeFolder(target)
   const { status, stderr } = await runCommand('cp', ['-a', '--reflink=auto', '-T', '--', `${folder}/`, target])
   if (status !== 0) throw pathFailed.make({ path: folder, reason: `it cannot be copied: ${stderr.trim().slice(-saidMostChars)}` })
@@ -89,6 +94,8 @@ export class Instants implements VolumeInstants {
       this.#warnOfLive(error)
       await copyAsItIs(places.folder, target)
     }
+    // Whoever is told that it is there may change the volume, and count on this after a loss of power.
+    await flush(target)
   }
 
   async forget(volume: string): Promise<void> {
@@ -156,8 +163,8 @@ export class Instants implements VolumeInstants {
 
   async #snapshot(places: Places, signal: AbortSignal): Promise<Standstill> {
     await this.#remove(places)
-    // What is on the disk already need not be written while the Pods stand still; if this fails, so does the snapshot.
-    await runCommand('sync', ['--file-system', '--', places.folder], { signal })
+    // What is on the disk already need not be written while the Pods stand still.
+    await flush(places.folder)
     const standstill = await this.#whileFrozen(places, (frozen) => makeSnapshot(places.folder, places.instant, frozen), signal)
     if (await lacksSubvolume(places.instant)) throw pathFailed.make({ path: places.folder, reason: 'a subvolume was made in it meanwhile' })
     return standstill

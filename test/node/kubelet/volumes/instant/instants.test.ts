@@ -97,7 +97,7 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
 
   it('name the package of a machine without rsync, where snapshots are made as before', async () => {
     mkdirSync(join(folder, 'bin'))
-    for (const program of ['cp', 'rm']) symlinkSync(`/bin/${program}`, join(folder, 'bin', program))
+    for (const program of ['cp', 'rm', 'sync']) symlinkSync(`/bin/${program}`, join(folder, 'bin', program))
     process.env['PATH'] = join(folder, 'bin')
     writeFileSync(join(volume, 'data'), '')
     await rejects(seen(readdirSync), /this machine has no rsync: install it there \(apt install rsync\)/)
