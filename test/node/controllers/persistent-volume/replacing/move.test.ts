@@ -1,0 +1,93 @@
+// Volumes that move off a peer that lives: nothing is lost, and a move that fails leaves the volume where it was.
+import assert from 'node:assert/strict'
+import { createClient } from '../../../../../node/client/client.ts'
+import { pods } from '../../../../../node/client/resource-types.ts'
+import { homeOf } from '../../../../../node/objects/volumes/matching.ts'
+import { replacedBy } from '../../../../../node/objects/volumes/replacing/annotations.ts'
+import { claimInstants } from '../../../../../node/objects/volumes/replacing/choices.ts'
+import { asking, notAsking } from '../../../../../node/objects/volumes/replacing/request.ts'
+import { World } from './world.ts'
+
+describe('controllers / persistent volume / replacing / move', () => {
+  let world: World
+  const isClosed = (): boolean => world.volume().metadata.annotations?.[replacedBy] !== undefined
+  const cordon = (unschedulable: boolean): void => world.changeNode('a', (node) => ({ ...node, spec: { ...node.spec, unschedulable } }))
+  const drain = (): Promise<void> => world.annotate(asking({ volume: world.volume().metadata.name ?? '', source: 'current', because: 'drain' }))
+  afterEach(() => world.plane.stop())
+
+  it('the Pod runs during the first pass, and finds its last write on the other peer; older copies stay within reach', async () => {
+    world = await World.of(['b', 'c'])
+    const older = await world.copy(['c'])
+    await world.ask('current', { peer: 'b' })
+    await world.until('the first pass has arrived', () => world.folders.size === 2 && ![...world.folders.values()].includes(Number.NaN))
+    assert.equal(world.runsOn(), 'a')
+    await world.until('the Pod has stopped', () => world.runsOn() === undefined)
+    const last = world.written
+    await world.settled()
+    assert.deepEqual([world.starts.at(-1), world.volumes().map(homeOf), world.folders.size], [{ node: 'b', found: last }, ['b'], 1])
+    assert.deepEqual(claimInstants(world.claim(), world.volumes()).map(({ id }) => id), [older])
+  })
+
+  it('a Pod is not stopped for a move whose first pass fails, or that has no place', async () => {
+    world = await World.of([])
+    await world.ask('current')
+    assert.match((await world.settled())?.message ?? '', /The volume stays on a: no peer can take it .*had the volume already/)
+    world.plane.addNode('b')
+    world.full.add('b')
+    await world.ask('current')
+    assert.match((await world.settled())?.message ?? '', /b gets no copy of it \(its disk is full\)/)
+    assert.deepEqual([world.starts.length, world.volumes().length], [1, 1])
+  })
+
+  for (const [how, fault, said] of [
+    ['the other peer dies', () => world.kill('b'), /b, which was to get it, is gone/],
+    ['it is cancelled', () => world.annotate(notAsking), /withdrawn/],
+  ] as const) {
+    it(`if ${how} in the last pass, the Pod starts again where it was`, async () => {
+      world = await World.of(['b', 'c'])
+      await world.ask('current', { peer: 'b' })
+      await world.until('the Pod has stopped', () => world.runsOn() === undefined)
+      const last = world.written
+      await fault()
+      assert.match((await world.settled())?.message ?? '', said)
+      assert.deepEqual(world.starts.at(-1), { node: 'a', found: last })
+    })
+  }
+
+  it('the claims of one Pod move together or not at all', async () => {
+    world = await World.of(['b', 'c'], { claims: ['data', 'log'] })
+    await world.copy(['b'])
+    await world.copy(['c'], 'log')
+    await world.ask('current')
+    assert.match((await world.settled())?.message ?? '', /its Pod also uses the claim log-db-0, which does not move/)
+    for (const claim of ['data', 'log']) await world.ask('current', { claim })
+    await world.until('it runs elsewhere', () => world.starts.length === 2)
+    assert.deepEqual([homeOf(world.volume()), homeOf(world.volume('log'))], [world.runsOn(), world.runsOn()])
+    assert.notEqual(world.runsOn(), 'a')
+  })
+
+  it('a drain evicts the Pod itself, and sees it gone only when the volume is elsewhere', async () => {
+    world = await World.of(['b'])
+    cordon(true)
+    await drain()
+    await world.until('the eviction may pass', isClosed)
+    await world.steps(4)
+    const { uid } = world.pod()?.metadata ?? {}
+    assert.equal(world.runsOn(), 'a')
+    await createClient(world.plane.api).resource(pods).delete('db-0', 'default')
+    await world.until('the Pod is gone', () => world.pod()?.metadata.uid !== uid)
+    assert.equal(homeOf(world.volume()), 'b')
+    await world.settled()
+    assert.equal(world.runsOn(), 'b')
+  })
+
+  it('a drain that ends takes its move back', async () => {
+    world = await World.of(['b'])
+    cordon(true)
+    await drain()
+    await world.until('the eviction may pass', isClosed)
+    cordon(false)
+    assert.match((await world.settled())?.message ?? '', /the drain has ended/)
+    assert.deepEqual([isClosed(), world.pod()?.metadata.finalizers ?? [], world.starts.length], [false, [], 1])
+  })
+})
