@@ -7,6 +7,7 @@ import { pollUntil } from '../polling.ts'
 import { table } from '../table.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
+import { copyCell, sizeCell } from '../volume-words.ts'
 import { checkClaim } from './replacing/following.ts'
 import { describeSetAside, peerWords } from './replacing/words.ts'
 
@@ -16,8 +17,11 @@ const pollMs = 500
 /** The list in words. */
 export function describeVolumes(volumes: readonly ListedVolume[]): readonly string[] {
   if (volumes.length === 0) return ['There are no claims.']
-  const rows = volumes.map((one) => [one.claim, one.phase, one.size, one.storageClass || '-', one.peer === '' ? '-' : peerWords(one.peer, one.peerState), one.pods.map((pod) => pod.name).join(',') || '-', one.age])
-  return table([['CLAIM', 'STATUS', 'SIZE', 'CLASS', 'PEER', 'USED BY', 'AGE'], ...rows])
+  const rows = volumes.map((one) => [
+    one.claim, one.phase, one.size, one.storageClass || '-', one.peer === '' ? '-' : peerWords(one.peer, one.peerState),
+    one.pods.map((pod) => pod.name).join(',') || '-', one.age, sizeCell(one.sizeBytes), one.peer === '' ? '-' : copyCell(one.copy),
+  ])
+  return table([['CLAIM', 'STATUS', 'SIZE', 'CLASS', 'PEER', 'USED BY', 'AGE', 'ON DISK', 'COPY'], ...rows])
 }
 
 /** What is lost when the volume is given up. */
@@ -26,11 +30,11 @@ export function describeLoss(volume: ListedVolume): readonly string[] {
   const fate = volume.reclaimPolicy === 'Delete'
     ? `Should ${volume.peer} come back, the folder of ${volume.volume} is deleted there.`
     : `Should ${volume.peer} come back, the folder stays there, and ${volume.volume} as Released.`
-  const copied = `It has a copy that is ${volume.copyAge} old; to go on from that instead: shoal volume recover ${volume.claim}. Given up, it is set aside with its copies.`
+  const copied = `It has a copy (${copyCell(volume.copy)}); to go on from that instead: shoal volume recover ${volume.claim}. Given up, it is set aside with its copies.`
   return [
     `${volume.claim}: ${volume.size} of class ${volume.storageClass || '-'}, made ${volume.age} ago, on the peer ${peerWords(volume.peer, volume.peerState)}; used by ${users || 'no Pod'}.`,
     `Given up, everything that was written to it is lost to its Pods: the claim is made anew, empty, on another peer.`,
-    volume.copyAge === undefined ? fate : copied,
+    volume.copy?.ageMs === undefined ? fate : copied,
   ]
 }
 

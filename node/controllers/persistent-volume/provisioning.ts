@@ -3,9 +3,11 @@
 // Source: Kubernetes concepts, Dynamic Volume Provisioning.
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import type { StorageClass } from '../../objects/generated/storage-v1.ts'
+import { controllerOf } from '../../objects/pods/owners.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { folderFinalizer, hostnameLabel, provisionedBy, selectedNode, volumeProtection, volumesDirectory } from '../../objects/volumes/annotations.ts'
 import { ownProvisioner, ownRefusal } from '../../objects/volumes/classes.ts'
+import { notKeptAnnotation } from '../../objects/volumes/deleted.ts'
 import { snapshotOf } from '../../objects/volumes/snapshots.ts'
 import { allowsTopology, selectedNodeOf } from '../../objects/volumes/matching.ts'
 
@@ -63,8 +65,10 @@ function emptiest({ nodes, volumesOn }: ProvisioningView, storageClass: StorageC
 /** A volume of ours for the claim, on this Node. */
 export function volumeFor(claim: PersistentVolumeClaim, storageClass: StorageClass, node: Node, name = `pvc-${claim.metadata.uid}`): PersistentVolume {
   const hostname = node.metadata.labels?.[hostnameLabel] ?? node.metadata.name ?? ''
+  // Nobody wants back what came and went with a Pod.
+  const passing = controllerOf(claim.metadata)?.kind === 'Pod' ? { [notKeptAnnotation]: 'true' } : {}
   return {
-    metadata: { name, annotations: { [provisionedBy]: ownProvisioner, [selectedNode]: node.metadata.name ?? '' }, finalizers: [volumeProtection, folderFinalizer] },
+    metadata: { name, annotations: { [provisionedBy]: ownProvisioner, [selectedNode]: node.metadata.name ?? '', ...passing }, finalizers: [volumeProtection, folderFinalizer] },
     spec: {
       capacity: { storage: claim.spec?.resources?.requests?.['storage'] ?? '0' },
       accessModes: claim.spec?.accessModes,

@@ -10,8 +10,9 @@ import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { ageCell } from '../../objects/times.ts'
 import { abandonVolume } from '../../objects/volumes/annotations.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
-import { newestCopy } from '../../objects/volumes/copies/copies.ts'
+import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { classNameOf, homeOf, isBound } from '../../objects/volumes/matching.ts'
+import { volumeStatusOf } from '../../objects/volumes/overview.ts'
 import { isSetAside, moving } from '../../objects/volumes/replacing/annotations.ts'
 import { ageWords, setAsideAt } from '../../objects/volumes/replacing/choices.ts'
 import type { ListedVolume, SetAsideSummary } from '../../objects/volumes/replacing/reports.ts'
@@ -37,9 +38,9 @@ export function summaryOf(claim: PersistentVolumeClaim, volume: PersistentVolume
   const { name = '', namespace = '', uid = '', creationTimestamp } = claim.metadata
   const home = volume === undefined ? undefined : homeOf(volume)
   const key = `${namespace}/${name}`
-  const copy = volume === undefined ? undefined : newestCopy(volume)
+  const status = volume === undefined || !isOwnVolume(volume) ? undefined : volumeStatusOf(volume, nodes, nowMs)
   return {
-    ...(copy === undefined ? {} : { copyAge: ageWords(copy.at, nowMs) }),
+    ...(status === undefined ? {} : { sizeBytes: status.sizeBytes, copy: status.copy }),
     claim: key, uid, phase: claim.metadata.deletionTimestamp === undefined ? claim.status?.phase ?? 'Pending' : 'Terminating',
     volume: volume?.metadata.name ?? '', size: (volume?.spec?.capacity ?? claim.spec?.resources?.requests)?.['storage'] ?? '', storageClass: classNameOf(claim),
     reclaimPolicy: volume?.spec?.persistentVolumeReclaimPolicy ?? '', age: ageCell(creationTimestamp, nowMs),
@@ -49,9 +50,8 @@ export function summaryOf(claim: PersistentVolumeClaim, volume: PersistentVolume
 }
 
 function setAsideSummaryOf(volume: PersistentVolume, nodes: readonly Node[], nowMs: number): SetAsideSummary {
-  const { namespace, name } = volume.spec?.claimRef ?? {}
-  const home = homeOf(volume)
-  return { volume: volume.metadata.name ?? '', claim: `${namespace}/${name}`, peer: home ?? '', peerState: peerState(home, nodes), age: ageWords(setAsideAt(volume), nowMs) }
+  const { volume: name, claim, peer, sizeBytes } = volumeStatusOf(volume, nodes, nowMs)
+  return { volume: name, claim, peer, sizeBytes, peerState: peerState(peer, nodes), age: ageWords(setAsideAt(volume), nowMs) }
 }
 
 async function summaries({ client, clock }: VolumeParts): Promise<{ readonly volumes: readonly ListedVolume[]; readonly setAside: readonly SetAsideSummary[] }> {

@@ -13,7 +13,7 @@ import { claimKeysOf, lastingClaimKeysOf } from '../../objects/volumes/claims.ts
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { copiesLevel } from '../../objects/volumes/copies/settings.ts'
 import { homeOf, isBound } from '../../objects/volumes/matching.ts'
-import { isSetAside } from '../../objects/volumes/replacing/annotations.ts'
+import { discarding, isSetAside } from '../../objects/volumes/replacing/annotations.ts'
 import type { ClaimReport } from '../../objects/volumes/replacing/reports.ts'
 import { notAsking, requestOf, requestPatch } from '../../objects/volumes/replacing/request.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
@@ -97,7 +97,7 @@ async function discard(client: Client, name: string): Promise<void> {
   const claim = claimName === '' ? undefined : await client.resource(claimType).get(claimName, namespace).catch(ifNotFound(undefined))
   if (claim !== undefined && [claim.spec?.volumeName, requestOf(claim)?.source].includes(name)) throw notSetAside.make({ volume: name })
   const { uid, resourceVersion } = volume.metadata
-  await volumes.patch(name, undefined, { metadata: { uid, resourceVersion }, spec: { persistentVolumeReclaimPolicy: 'Delete' } })
+  await volumes.patch(name, undefined, { ...discarding, metadata: { ...discarding.metadata, uid, resourceVersion } })
   await volumes.delete(name, undefined, { uid })
 }
 

@@ -12,6 +12,7 @@ import { ifMissing } from '../../platform/failures.ts'
 import { failedTo, volumeFailed } from '../errors.ts'
 import { GroupOwnership } from './group-ownership.ts'
 import { makeVolumeFolder } from './instant/subvolumes.ts'
+import { takeBack } from './kept/notes.ts'
 import type { VolumeKind, VolumeKindDeps } from './types.ts'
 
 /** The folder of a volume that Shoal made. Its name is the volume's: a DNS name, and so never a path. */
@@ -29,7 +30,8 @@ export function localPathKind({ folders, contents }: VolumeKindDeps): VolumeKind
       const folder = ownFolder(folders.volumesDirectory, own)
       if (contents.isReplacing(own.metadata.name ?? '')) throw volumeFailed.make({ volume: volume.name, reason: 'its content is being restored from an archive' })
       if (isToBeCopied(own)) throw volumeFailed.make({ volume: volume.name, reason: `its content is still being copied from ${own.metadata.annotations?.[copyOf]}` })
-      const refusal = whyClosedTo(pod, own) ?? await whyLost(own, folder).catch(failedTo(volume.name, 'look at its folder'))
+      const unseen = failedTo(volume.name, 'look at its folder')
+      const refusal = whyClosedTo(pod, own) ?? await takeBack(folders.volumesDirectory, own).catch(unseen) ?? await whyLost(own, folder).catch(unseen)
       if (refusal !== undefined) throw volumeFailed.make({ volume: volume.name, reason: refusal })
       await makeFolder(folder).catch(failedTo(volume.name, 'make its folder'))
       await ownership.give(pod, volume.name, folder)

@@ -6,6 +6,7 @@ import { ageWords, claimInstants, holdersWords, type Instant, setAsideAt, setAsi
 import type { ClaimReport, SetAsideSummary } from '../../../objects/volumes/replacing/reports.ts'
 import { sizeText } from '../../sizes.ts'
 import { table } from '../../table.ts'
+import { sizeCell } from '../../volume-words.ts'
 
 const states: { readonly [state in VolumeSummary['peerState']]: string } = { alive: '', gone: ' (gone)', removed: ' (removed)', any: '' }
 
@@ -50,11 +51,11 @@ export function describeCopies(report: ClaimReport): readonly string[] {
 
 /** The volumes that are set aside, and what can be done with one. */
 export function describeSetAside(volumes: readonly SetAsideSummary[]): readonly string[] {
-  const [first] = volumes
-  if (first === undefined) return []
+  if (volumes.length === 0) return []
+  const rows = volumes.map((one) => [one.volume, one.claim, peerWords(one.peer, one.peerState), one.age, sizeCell(one.sizeBytes)])
   return [
     '',
-    ...table([['SET ASIDE', 'CLAIM', 'PEER', 'SINCE'], ...volumes.map((one) => [one.volume, one.claim, peerWords(one.peer, one.peerState), one.age])]),
+    ...table([['SET ASIDE', 'CLAIM', 'PEER', 'SINCE', 'ON DISK'], ...rows]),
     'Go back to one (shoal volume recover <claim> --from <volume>), save it (shoal volume backup <volume>), or remove it (shoal volume discard <volume>).',
   ]
 }

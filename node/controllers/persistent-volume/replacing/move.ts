@@ -1,7 +1,7 @@
 // Moving a volume off a peer that lives, in two passes: the new volume is filled from a copy that is taken while the Pods run, and gets
 // what has changed from a last one, which is asked for only when they have stopped. Pure.
 import type { PersistentVolume } from '../../../objects/generated/core-v1.ts'
-import { answersTo, failureAt, fillingFrom, sourcesOf } from '../../../objects/volumes/copies/copies.ts'
+import { answersTo, failureOf, fillingFrom, sourcesOf } from '../../../objects/volumes/copies/copies.ts'
 import { type CopyRequest, requesting, requestsOf } from '../../../objects/volumes/copies/requests.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
 import { replacedBy } from '../../../objects/volumes/replacing/annotations.ts'
@@ -48,7 +48,7 @@ function planPass(attempt: Attempt, successor: PersistentVolume, asked: CopyRequ
   const { volume, progress: { from, place } } = attempt
   const copy = answersTo(volume, asked).find(({ holder }) => holder === place)
   if (copy === undefined) {
-    const failure = failureAt(volume, place)
+    const failure = failureOf(volume, asked)
     if (failure !== undefined && failure.tries >= copyTriesMost) return failing(attempt, `${place} gets no copy of it (${failure.reason}).`)
     return waiting(attempt, `${pass}: ${from} sends the data to ${place}`)
   }

@@ -15,7 +15,7 @@ import { claimKeysOf, lastingClaimKeysOf } from '../../../objects/volumes/claims
 import { isOwnVolume } from '../../../objects/volumes/classes.ts'
 import { copiesLevel, copySettingsOf } from '../../../objects/volumes/copies/settings.ts'
 import { classNameOf, isBound } from '../../../objects/volumes/matching.ts'
-import { moveFinalizer } from '../../../objects/volumes/replacing/annotations.ts'
+import { discarding, moveFinalizer } from '../../../objects/volumes/replacing/annotations.ts'
 import { type ControllerDeps, settled } from '../../controller.ts'
 import { setFinalizers } from '../../finalizers.ts'
 import { takeoverPollMs } from '../../limits.ts'
@@ -150,8 +150,8 @@ export class Replacer {
       }
       case 'create': return createVolume(deps, step.volume)
       case 'discard': {
-        if (step.volume.spec?.persistentVolumeReclaimPolicy !== 'Delete') return patchVolume(deps, step.volume, { spec: { persistentVolumeReclaimPolicy: 'Delete' } })
-        await deleteObject(deps.client, deps.volumes, step.volume, { resourceVersion: step.volume.metadata.resourceVersion })
+        await patchVolume(deps, step.volume, discarding)
+        await deleteObject(deps.client, deps.volumes, step.volume)
         return
       }
       case 'hold': return setFinalizers(deps.client, deps.pods, step.pod, [...step.pod.metadata.finalizers ?? [], moveFinalizer])

@@ -2,6 +2,7 @@
 // set aside. People write the request on the claim; the rest is how controller, scheduler and kubelets meet. Pure.
 import type { PersistentVolume } from '../../generated/core-v1.ts'
 import { isToBeFilled } from '../copies/copies.ts'
+import { notKeptAnnotation } from '../deleted.ts'
 
 /** On a claim: the volume that is to be replaced. It names the volume, so a request that is applied again later does nothing. */
 export const replaceVolume = 'shoal.dev/replace-volume'
@@ -31,6 +32,9 @@ export const setAside = 'shoal.dev/set-aside'
 export const keepVolumes = 'shoal.dev/keep-volumes'
 /** Finalizer of a Pod that a drain has evicted: the drain waits for the Pod, and so until its volumes are elsewhere. */
 export const moveFinalizer = 'shoal.dev/volume-move'
+
+/** The patch after which a volume's deletion takes its folder away at once, whatever its reclaim policy was. */
+export const discarding = { metadata: { annotations: { [notKeptAnnotation]: 'true' } }, spec: { persistentVolumeReclaimPolicy: 'Delete' } }
 
 /** Whether the volume is set aside. */
 export const isSetAside = ({ metadata }: PersistentVolume): boolean => metadata.annotations?.[setAside] !== undefined

@@ -1,5 +1,6 @@
 // What a daemon tells the command about volumes that come back or move.
 import type { VolumeSummary } from '../../../base/control.ts'
+import type { VolumeStatus } from '../../../base/volume-status.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/core-v1.ts'
 
 /** One claim with all that it could come back with. */
@@ -18,10 +19,7 @@ export interface ClaimReport {
 }
 
 /** A claim in the list of all. */
-export interface ListedVolume extends VolumeSummary {
-  /** Of its newest copy, if it has one. */
-  readonly copyAge?: string
-}
+export interface ListedVolume extends VolumeSummary, Partial<Pick<VolumeStatus, 'sizeBytes' | 'copy'>> {}
 
 /** A volume that is set aside. */
 export interface SetAsideSummary {
@@ -29,6 +27,7 @@ export interface SetAsideSummary {
   readonly claim: string
   readonly peer: string
   readonly peerState: VolumeSummary['peerState']
+  readonly sizeBytes?: number | undefined
   /** For how long it has been set aside. */
   readonly age: string
 }
