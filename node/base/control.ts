@@ -103,7 +103,11 @@ export interface BackupStatus {
   readonly saved?: string
   readonly name?: string
   readonly sizeBytes?: number
-  /** When the newest attempt failed, if it did. */
+  /** How many volumes it has the data of, if it was to have any. */
+  readonly volumes?: number
+  /** Why older backups were not removed after it. */
+  readonly unthinned?: string
+  /** When the newest attempt failed, or made a backup that lacks volumes. */
   readonly failed?: string
   readonly reason?: string
 }
@@ -327,7 +331,42 @@ export interface RestoreReport {
   readonly notes: readonly string[]
   /** Objects that did not come back, and why. */
   readonly failed: readonly string[]
+  /** Claims that get their data from a copy. */
+  readonly volumes?: readonly RestoredVolume[]
 }
+
+/** A claim that gets its data from a copy. */
+export interface RestoredVolume {
+  /** `namespace/name`. */
+  readonly claim: string
+  /** The instant of the copy. */
+  readonly at: string
+  /** Why the backup has no newer one. */
+  readonly lack?: string | undefined
+}
+
+/** A restored claim that does not have its data yet. */
+export interface FillingVolume {
+  readonly claim: string
+  /** Undefined until the claim has a volume. */
+  readonly peer?: string | undefined
+  /** Why the last attempt to fill it failed. */
+  readonly failure?: string | undefined
+}
+
+/** A single backup with volumes that was made. */
+export interface SavedReport {
+  readonly name: string
+  readonly sizeBytes: number
+  readonly objects: number
+  readonly newest: string
+  readonly volumes: readonly { readonly claim: string; readonly at: string; readonly sizeBytes: number }[]
+  /** One phrase for each volume that it lacks. */
+  readonly lacks: readonly string[]
+}
+
+/** Carries the folder or bucket that a backup is restored from, with what opens it, encoded as the query of an URL. */
+export const placeHeader = 'x-shoal-place'
 
 /** Carries the passphrase of a backup, encoded as a part of an URL. */
 export const passphraseHeader = 'x-shoal-passphrase'

@@ -32,9 +32,12 @@ async function readStatus(context: CliContext, flags: Flags): Promise<ClusterSta
 }
 
 /** Whether the schedule holds, in a line. */
-function describeBackup({ to, every, saved, sizeBytes, failed, reason }: BackupStatus): string {
-  const last = saved === undefined ? 'none yet' : `the last one at ${saved} (${sizeText(sizeBytes ?? 0)})`
-  return `backups to ${to} every ${every}: ${last}${failed === undefined ? '' : `; FAILED at ${failed}: ${reason}`}`
+function describeBackup({ to, every, saved, sizeBytes, volumes, unthinned, failed, reason }: BackupStatus): string {
+  const data = volumes === undefined ? '' : `, and ${volumes} ${volumes === 1 ? 'volume' : 'volumes'}`
+  const last = saved === undefined ? 'none yet' : `the last one at ${saved} (${sizeText(sizeBytes ?? 0)}${data})`
+  const failure = failed === undefined ? [] : [`FAILED at ${failed}: ${reason}`]
+  const piling = unthinned === undefined ? [] : [`older ones stay: ${unthinned}`]
+  return `backups to ${to} every ${every}: ${[last, ...failure, ...piling].join('; ')}`
 }
 
 /** How far the replacement of the keys is, in a line. */

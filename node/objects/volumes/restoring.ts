@@ -5,6 +5,8 @@ import { type Copy, fillingFrom, sourcesOf } from './copies/copies.ts'
 
 /** On a claim: the name of its placeholder. The claim gets no volume without it. */
 export const restoringFrom = 'shoal.dev/restoring-from'
+/** On a volume that comes back to the machine that it had: a folder that is still there is newer than any copy, and stays. */
+export const fillIfMissing = 'shoal.dev/fill-if-missing'
 /** In front of the names of placeholders. */
 export const placeholderPrefix = 'restore-'
 /** On a placeholder: the reclaim policy that the claim's volume had. */
@@ -12,6 +14,9 @@ const formerPolicy = 'shoal.dev/former-reclaim-policy'
 /** No such driver runs, and no claim has this uid: so a placeholder is neither mounted nor bound. */
 const driver = 'restore.shoal.dev'
 const nobody = 'restoring'
+
+/** Whether the volume is filled only if its peer has no folder of it. */
+export const isFilledOnlyIfMissing = ({ metadata }: PersistentVolume): boolean => metadata.annotations?.[fillIfMissing] !== undefined
 
 /** Whether the volume is a placeholder. */
 export const isPlaceholder = ({ spec }: PersistentVolume): boolean => spec?.csi?.driver === driver
