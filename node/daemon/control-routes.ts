@@ -28,6 +28,7 @@ import { dashboardTokenSeconds, imageSendTimeoutMs } from './limits.ts'
 import type { Location } from './location.ts'
 import { callKubelet } from './other-kubelets.ts'
 import { statusOf } from './control/status.ts'
+import { pressureFindings } from './control/pressure-findings.ts'
 import { rotationRoutes } from './control/rotation-routes.ts'
 import { survivorRoutes } from './control/survivor-routes.ts'
 import { trustRoutes } from './control/trust-routes.ts'
@@ -66,6 +67,7 @@ export interface MemberParts {
 export function memberRoutes(parts: MemberParts): ControlRoutes {
   const { store, peer, clock, name, access } = parts
   const refuse = (): Promise<never> => Promise.reject(alreadyMember.make({ name }))
+  const examine = async (): Promise<DoctorReport['findings']> => [...pressureFindings(access.nodes()), ...await parts.examineNetwork?.() ?? []]
   return {
     'GET /state': () => Promise.resolve(stateOf(name, 'member')),
     'POST /init': refuse,
@@ -90,7 +92,7 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
       if (!isForced) await parts.handOverImages?.()
       await parts.leave()
     },
-    ...survivorRoutes(peer, clock, parts.examineNetwork, parts.location, (report) => withVolumes(report, parts)),
+    ...survivorRoutes(peer, clock, examine, parts.location, (report) => withVolumes(report, parts)),
     ...volumeRoutes(parts),
     ...volumeContentRoutes(parts),
     ...replacingRoutes(parts),

@@ -27,6 +27,7 @@ import { dnsAddressOf } from '../objects/services/fixed-addresses.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
 import type { Peer } from '../peer/peer.ts'
 import { hasUnreadConnections } from '../platform/kernel/tcp-sockets.ts'
+import { avoidOomKiller } from '../platform/priority.ts'
 import type { Journal } from '../store/journal/journal.ts'
 import type { StateStore } from '../store/types.ts'
 import type { ClusterAccess } from './cluster-access.ts'
@@ -152,9 +153,11 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
       // It rises with the feature level, while the kubelet runs.
       get version() { return gitVersionOf(release()) },
       maxRestartDelaySeconds: options.maxRestartDelaySeconds,
+      systemReserved: options.systemReserved, evictionHard: options.evictionHard, evictionTransitionSeconds: options.evictionTransitionSeconds, podMaxPids: options.podMaxPids,
     },
   )
   const copying = copyingOf(deps, options, api, kubelet)
+  avoidOomKiller()
   await run(kubelet)
   await run(copying)
   await run(upgrader)

@@ -25,7 +25,7 @@ import { ClaimedDevices } from './devices/claimed-devices.ts'
 import { Devices } from './devices/devices.ts'
 import { PodResources } from './devices/pod-resources.ts'
 import { DeviceRegistration } from './devices/registration.ts'
-import { Evictor } from './eviction/evictor.ts'
+import { NodePressure } from './eviction/pressure.ts'
 import { Images } from './images/images.ts'
 import { ImageRemoval } from './images/removal.ts'
 import { credentialFiles, readNodeCredentials } from './images/node-credentials.ts'
@@ -40,13 +40,13 @@ import type { Machine } from './machine.ts'
 import { NodeAgent } from './node/agent.ts'
 import { newNode } from './node/node-status.ts'
 import { ObservedVersion } from './observed-version.ts'
-import { PodCgroups } from './pod-cgroups.ts'
+import { PodCgroups, removeGroups, timed } from './pod-cgroups.ts'
 import { Admitter } from './pod/admitter.ts'
 import { Starter } from './pod/starter.ts'
 import { identityOf, specOf } from './view.ts'
 import { PluginWatcher } from './plugins/plugin-watcher.ts'
 import { PodWorker } from './pod/worker.ts'
-import { cgroupSeconds, podsRunning } from './metrics.ts'
+import { podsRunning } from './metrics.ts'
 import { probeMetricsText } from './probes/metrics-text.ts'
 import { Relist } from './relist.ts'
 import { Allocations } from './resize/allocations.ts'
@@ -89,7 +89,7 @@ class NodeKubelet implements Kubelet {
   readonly #recorder: EventRecorder
   readonly #images: Images
   readonly #imageRemoval: ImageRemoval
-  readonly #evictor: Evictor
+  readonly #pressure: NodePressure
   readonly #tokens: TokenKeeper
   readonly #volumes: Volumes
   readonly instants: Instants
@@ -177,13 +177,6 @@ class NodeKubelet implements Kubelet {
     const folder = (name: string) => (): Promise<string> => ownFolder(options.knownDirectory, options.dataDirectory, name)
     this.#deviceRegistration = new DeviceRegistration(this.#devices, folder('device-plugins'))
     this.#podResources = new PodResources(this.#devices, () => this.#pods.cache.list(), folder('pod-resources'))
-    this.#evictor = new Evictor({
-      clock: deps.clock,
-      // Without control groups the runtime does not count at all.
-      writableLayers: () => (options.rootless ? Promise.resolve(new Map()) : deps.runtime.writableLayers()), containers: () => deps.runtime.listContainers(),
-      disk: () => readUse(options.dataDirectory), podDirectory: (uid) => this.#volumes.podDirectory(uid), logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod),
-      running: () => [...this.#workers.values()].filter(({ pod }) => !isPodTerminal(pod)).map((worker) => ({ pod: worker.pod, evict: (eviction) => worker.evict(eviction) })),
-    })
     this.#reclaimer = new Reclaimer({ ...deps, transport: deps.volumeTransport, recorder: this.#recorder, ready: this.#volumes.ready(), instants: this.instants }, options)
     this.#pods = new Informer({ ...deps, client: this.#client }, pods, { narrow: { fieldSelector: `spec.nodeName=${options.nodeName}` }, fromLocalCopy: true })
     this.#node = new Informer({ ...deps, client: this.#client }, nodes, { narrow: { fieldSelector: `metadata.name=${options.nodeName}` }, fromLocalCopy: true })
@@ -195,19 +188,24 @@ class NodeKubelet implements Kubelet {
     this.#admitter = new Admitter({
       ...deps, client: this.#client, recorder: this.#recorder, node: () => this.#node.cache.get(options.nodeName), pods: () => this.#pods.cache.list(),
       devices: this.#devices, unregistered: () => newNode(options, required(this.#machine, 'the machine'), {}),
-      allocatedPod, lack: (pod) => required(this.#starter, 'the starter').lack(pod),
+      pressureRefusal: (pod) => this.#pressure.refusal(pod), allocatedPod, lack: (pod) => required(this.#starter, 'the starter').lack(pod),
     }, options)
     this.#leftovers = new Leftovers({
       ...deps, volumes: this.#volumes, devices: this.#devices, guard: this.#guard,
-      hasWorker: (uid) => this.#workers.has(uid), removeCgroups: (uid) => this.#removeCgroups(uid),
+      hasWorker: (uid) => this.#workers.has(uid), removeCgroups: (uid) => removeGroups(this.#deps, this.#cgroups, uid),
     }, options)
     this.#cgroups = new PodCgroups(deps.runtime, options.rootless ? undefined : options.cgroupParent)
-    this.#weights = new CpuWeights({ ...deps, pods: () => this.#pods.cache.list().map(allocatedPod), isMade: (uid) => this.#relist.has(uid), set: (group, shares) => this.#timed('update', this.#cgroups.weigh(group, shares)) })
+    this.#pressure = new NodePressure({
+      ...deps, machine: () => required(this.#machine, 'the machine'), cgroups: this.#cgroups, volumes: this.#volumes, workers: this.#workers,
+      logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), makeRoom: async () => await this.#reclaimer.makeRoom(true) || this.#imageRemoval.makeRoom(),
+      containerUse: async () => (await readContainers(this.#readerDeps())).containers, tell: (...event) => this.#tellNode(...event), onChange: () => this.#agent.hurry(),
+    }, options)
+    this.#weights = new CpuWeights({ ...deps, pods: () => this.#pods.cache.list().map(allocatedPod), isMade: (uid) => this.#relist.has(uid), set: (group, shares) => timed(deps, 'update', this.#cgroups.weigh(group, shares)) })
     this.#logLinks = new LogLinks({ ...deps, containers: () => this.#relist.containers }, options)
     // Nobody else starts containers here.
     const listContainers = (): Promise<readonly RuntimeContainer[]> => (this.#relist.isEmpty && this.#workers.size === 0 ? Promise.resolve([]) : deps.runtime.listContainers())
     const { clock, logger, runtime } = deps
-    this.#stats = new StatsCollector({ clock, logger, runtime: { listContainers, listContainerStats: () => runtime.listContainerStats(), containerPid: (id) => runtime.containerPid(id) } }, options)
+    this.#stats = new StatsCollector({ clock, logger, signals: () => this.#pressure.readings, runtime: { listContainers, listContainerStats: () => runtime.listContainerStats(), containerPid: (id) => runtime.containerPid(id) } }, options)
     this.#server = new KubeletServer({
       ...deps, access: new ReviewedAccess({ ...deps, client: this.#client }, options.nodeName),
       pods: () => this.#pods.cache.list(), logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), loadImage: (archive) => this.loadImage(archive), archiveOf: (image) => this.#images.archiveOf(image), images: this.#images, volumes: this.#volumes.contents,
@@ -215,7 +213,7 @@ class NodeKubelet implements Kubelet {
       pressures: () => readMachinePressures(this.#readerDeps()), containerMetrics: async () => containerMetricsText(await readContainers(this.#readerDeps())), probeMetrics: () => probeMetricsText([...this.#workers.values()]),
       healthMetrics: () => expositionText([{ name: 'kubernetes_healthcheck', type: 'gauge', help: 'Whether a check of health passes (1) or fails (0).', samples: [{ labels: { name: 'pleg', type: 'healthz' }, value: this.#relist.healthy ? 1 : 0 }] }]),
     }, options)
-    this.#agent = new NodeAgent({ ...deps, client: this.#client, images: this.#images, devices: () => this.#devices.amounts(), runtimeHealthy: () => this.#relist.healthy }, options)
+    this.#agent = new NodeAgent({ ...deps, client: this.#client, images: this.#images, pressure: this.#pressure, devices: () => this.#devices.amounts(), runtimeHealthy: () => this.#relist.healthy }, options)
   }
 
   async start(): Promise<void> {
@@ -230,8 +228,9 @@ class NodeKubelet implements Kubelet {
     await mkdir(this.#options.podLogDirectory, { recursive: true })
     await this.#tidy('the folders that charts know', () => leadToFolders(this.#options.knownDirectory, this.#options.dataDirectory))
     await Promise.all([this.#images.clear(), this.#allocations.load()])
-    this.#machine = await readMachine()
+    this.#machine = await readMachine(this.#options.cgroupParent)
     this.#starter = this.#makeStarter(this.#machine)
+    await this.#pressure.start()
     this.#guard.start()
     await this.#devices.start()
     this.#stats.start()
@@ -258,6 +257,7 @@ class NodeKubelet implements Kubelet {
   async stop(): Promise<void> {
     this.#stopped = true
     this.#timer?.cancel()
+    this.#pressure.stop()
     await this.#tidy('frozen Pods', () => this.instants.stop())
     await Promise.all([this.#plugins?.stop(), this.#csi.stop(), this.#deviceRegistration.stop(), this.#podResources.stop(), this.#server.stop(), this.#agent.stop(), this.#stats.stop(), this.#node.stop(), this.#pods.stop(), this.#relist.stop(), this.#reclaimer.stop(), this.#weights.stop(), this.#logLinks.stop()])
     await Promise.all([this.#guard.stop(), ...[...this.#workers.values()].map((worker) => worker.stop())])
@@ -307,7 +307,7 @@ class NodeKubelet implements Kubelet {
       ...this.#deps,
       images: this.#images,
       volumes: this.#volumes,
-      podCgroups: this.#cgroups,
+      podCgroups: this.#pressure,
       userRanges: this.#userRanges,
       devices: this.#devices,
       recorder: this.#recorder,
@@ -346,6 +346,7 @@ class NodeKubelet implements Kubelet {
     void this.#pods.whenSynced().then(() => {
       if (this.#stopped) return
       this.#relist.start()
+      this.#pressure.hurry()
       this.#logLinks.changed()
       void this.#housekeep()
     })
@@ -401,28 +402,13 @@ class NodeKubelet implements Kubelet {
         this.#admitter.forget(gone)
         this.#allocations.forget(gone)
         this.#count()
-        this.#removeCgroups(gone)
+        removeGroups(this.#deps, this.#cgroups, gone)
       },
     }, pod)
     this.#workers.set(uid, worker)
     this.#count()
     if (this.#dismissed) worker.dismissed()
     else worker.wake()
-  }
-
-  #removeCgroups(podUid: string): void {
-    const { logger } = this.#deps
-    this.#timed('destroy', this.#cgroups.remove(podUid)).then((groups) => {
-      if (groups.length > 0) logger.debug('processes of a Pod that is gone are still on their way out', { groups })
-    }, (error: unknown) => logger.warn('the control group of a Pod that is gone stays', { podUid, error }))
-  }
-
-  async #timed<T>(operation: 'update' | 'destroy', work: Promise<T>): Promise<T> {
-    const { clock, metrics } = this.#deps
-    const startMs = clock.bootMs()
-    const result = await work
-    metrics.histogram(cgroupSeconds).observe({ operation_type: operation }, (clock.bootMs() - startMs) / 1000)
-    return result
   }
 
   #readerDeps(): ContainerReaderDeps {
@@ -474,7 +460,6 @@ class NodeKubelet implements Kubelet {
     await this.#tidy('folders of deleted volumes', () => this.#reclaimer.makeRoom())
     this.#reclaimer.look()
     await this.#tidy('unused images', () => this.#imageRemoval.look())
-    await this.#tidy('what Pods write', () => this.#evictor.look())
     await this.#tidy('folders of Pods that are gone', () => this.#leftovers.removeFolders())
     if (!this.#relist.isEmpty) await this.#tidy('logs', () => rotateLogs(this.#options.podLogDirectory, this.#deps.runtime))
     await this.#tidy('the observed version', () => this.#version.save())
@@ -491,9 +476,9 @@ class NodeKubelet implements Kubelet {
   }
 
   /** False while the Node is not known here. */
-  #tellNode(reason: string, message: string): boolean {
+  #tellNode(reason: string, message: string, type: 'Normal' | 'Warning' = 'Warning'): boolean {
     const node = this.#node.cache.get(this.#options.nodeName)
-    if (node !== undefined) this.#recorder.event(referenceTo(nodes, node), 'Warning', reason, message)
+    if (node !== undefined) this.#recorder.event(referenceTo(nodes, node), type, reason, message)
     return node !== undefined
   }
 }

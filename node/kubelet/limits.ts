@@ -197,10 +197,22 @@ export const measureDiskTimeoutMs = 60_000
 export const measureDiskRest = 30
 /** But never longer than this: the disk may fill meanwhile. */
 export const measureDiskRestMostMs = 300_000
-/** On a disk that is nearly full, Pods that use less than this beyond their request stay: their end would not help. */
-export const evictLeastBytes = 64 * 1024 * 1024
-/** On a disk that is nearly full nobody is measured for this long after a Pod had to go, as in Kubernetes: what it wrote is removed first. */
-export const evictionRestMs = 30_000
+/** What is left of memory, disks and process ids is looked at between these times apart: the less, the sooner. */
+export const pressureLookLeastMs = 1_000
+export const pressureLookMostMs = 10_000
+/** How often Pods with a limit of disk space are measured at most, and the bounds of all Pods are checked. */
+export const pressureChoresMs = 10_000
+/** A measure that found nobody whose end would help is repeated after this time at the earliest, unless things get worse. */
+export const measureRestLeastMs = 10_000
+/** Longest wait for the end of an evicted Pod; then the next one may go. */
+export const evictionWaitMs = 60_000
+/** After its end nobody else is evicted for this long: its memory is given back, and what it wrote is removed. */
+export const memorySettleMs = 3_000
+export const diskSettleMs = 30_000
+/** How often the sizes of local claims are noted while the disk has room. */
+export const claimSizesMs = 3_600_000
+/** The folder of a claim that is younger than this when it is first seen counts as having been empty. */
+export const claimNewMs = 60_000
 /** Grace of a Pod that must go for the sake of the others, as in Kubernetes. */
 export const evictionGraceSeconds = 1
 /** Processor shares of Pods that could not be set are tried again after this time. */

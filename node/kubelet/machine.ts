@@ -4,10 +4,14 @@ import { statfs } from 'node:fs/promises'
 import { arch, cpus, release } from 'node:os'
 import { cgroupAbilities } from '../platform/cgroups.ts'
 import type { CgroupAbilities } from '../platform/cgroups.ts'
+import { GroupFiles } from '../platform/kernel/headroom.ts'
 
 export interface Machine {
   readonly processors: number
+  /** Of a machine in a container that has a limit, this is the limit. */
   readonly memoryBytes: number
+  /** The most processes and threads that it can have, likewise. */
+  readonly processes: number
   readonly swapBytes: number
   readonly architecture: string
   readonly kernel: string
@@ -19,11 +23,8 @@ export interface Machine {
 }
 
 export interface MachineUse {
-  readonly memoryAvailableBytes: number
   readonly diskBytes: number
   readonly diskAvailableBytes: number
-  readonly processes: number
-  readonly processesMost: number
 }
 
 /** Behind the process's name, which may have spaces (proc_pid_stat(5), field 22). */
@@ -46,13 +47,16 @@ function memoryFigure(name: string): number {
 /** The architecture as Kubernetes names it. */
 export const architectureName = (name: string): string => (name === 'x64' ? 'amd64' : name)
 
-/** What does not change while the daemon runs. */
-export async function readMachine(): Promise<Machine> {
+/** What does not change while the daemon runs. `podsGroup` is the control group of its Pods: the groups above it may bound the machine. */
+export async function readMachine(podsGroup = ''): Promise<Machine> {
+  const cgroups = await cgroupAbilities()
+  const files = new GroupFiles(() => cgroups.isUnified)
   const machineId = readText('/etc/machine-id')
   const systemUuid = readText('/sys/class/dmi/id/product_uuid')
   return {
     processors: cpus().length,
-    memoryBytes: memoryFigure('MemTotal'),
+    memoryBytes: files.machineHeadroom(podsGroup, 'memory').capacity,
+    processes: files.machineHeadroom(podsGroup, 'pids').capacity,
     swapBytes: memoryFigure('SwapTotal'),
     architecture: architectureName(arch()),
     kernel: release(),
@@ -60,19 +64,16 @@ export async function readMachine(): Promise<Machine> {
     machineId,
     bootId: readText('/proc/sys/kernel/random/boot_id'),
     systemUuid: systemUuid === '' ? machineId : systemUuid,
-    cgroups: await cgroupAbilities(),
+    cgroups,
   }
 }
 
-/** How much of it is in use now. */
+/** How much of the disk of a folder is in use now. */
 export async function readUse(folder: string): Promise<MachineUse> {
   const disk = await statfs(folder)
   return {
-    memoryAvailableBytes: memoryFigure('MemAvailable'),
     diskBytes: disk.blocks * disk.bsize,
     diskAvailableBytes: disk.bavail * disk.bsize,
-    processes: Number(/\/(\d+) /.exec(readText('/proc/loadavg'))?.[1] ?? 0),
-    processesMost: Number(readText('/proc/sys/kernel/pid_max')) || 32_768,
   }
 }
 

@@ -41,7 +41,11 @@ export const runtimeSeconds = histogram(
 
 export const cgroupSeconds = histogram('kubelet_cgroup_manager_duration_seconds', 'Time to weigh (update) or remove (destroy) the control groups of a Pod.', usualSeconds, ['operation_type'])
 
-export const evictions = counter('kubelet_evictions', 'Pods that were ended for what they had written to disk, by what was measured.', ['eviction_signal'])
+export const evictions = counter('kubelet_evictions', 'Pods that were evicted because their machine was short of something or they had passed a limit of disk space, by what was measured.', ['eviction_signal'])
+
+export const signalAvailable = gauge('shoal_eviction_signal_available', 'What the machine has left: bytes of memory and of disks, inodes, process ids.', ['eviction_signal'])
+
+export const signalThreshold = gauge('shoal_eviction_signal_threshold', 'With less than this left, Pods are evicted.', ['eviction_signal'])
 
 export const devicePlugins = counter('kubelet_device_plugin_registration_total', 'How often device plugins have registered, by the resource that they serve.', ['resource_name'])
 

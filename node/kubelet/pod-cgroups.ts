@@ -1,16 +1,19 @@
 // The control groups of Pods: named as the container runtime wants them, weighed, bounded and removed by the kubelet. The runtime makes
 // them, and removes only those of its containers. Nothing of this is there without root.
-import { rm } from 'node:fs/promises'
+import { rm, writeFile } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { isEqual } from '../objects/access.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { type CgroupAbilities, type CgroupBounds, cpuPeriodMicros, readCgroupBounds, removeCgroup, setCgroupBounds, setCpuShares } from '../platform/cgroups.ts'
 import { failureCode } from '../platform/failures.ts'
+import type { Bounded, GroupFiles } from '../platform/kernel/headroom.ts'
 import { runCommand } from '../platform/processes.ts'
 import { limitsFailed } from './errors.ts'
+import { cgroupSeconds } from './metrics.ts'
 import type { CgroupDriver, Runtime } from './runtime/types.ts'
 import { cgroupPath } from './spec/cgroup-names.ts'
 import { podBounds, qosClass } from './spec/resources.ts'
+import type { KubeletDeps } from './types.ts'
 import { identityOf, specOf } from './view.ts'
 
 const qualities = ['guaranteed', 'burstable', 'besteffort'] as const
@@ -19,12 +22,24 @@ const systemctlMs = 10_000
 /** Where systemd keeps what was set of a unit until the next boot. */
 const unitSettings = '/run/systemd/system.control'
 
-/** Systemd would undo what others write into its groups. Runtimes round the quotas of containers up to whole percents for it, and a Pod needs no less. */
-async function boundSlice(group: string, { cpuQuota, memoryBytes }: CgroupBounds): Promise<void> {
-  const cpu = cpuQuota === Infinity ? '' : `${Math.ceil((100 * cpuQuota) / cpuPeriodMicros)}%`
-  const memory = memoryBytes === Infinity ? 'infinity' : memoryBytes
-  const { status, stderr } = await runCommand('systemctl', ['set-property', '--runtime', basename(group), `CPUQuota=${cpu}`, `MemoryMax=${memory}`], { timeoutMs: systemctlMs })
+/** Systemd would undo what others write into its groups. */
+async function setSlice(group: string, properties: readonly string[]): Promise<void> {
+  const { status, stderr } = await runCommand('systemctl', ['set-property', '--runtime', basename(group), ...properties], { timeoutMs: systemctlMs })
   if (status !== 0) throw limitsFailed.make({ reason: `systemd does not set the limits of the Pod: ${stderr.trim()}` })
+}
+
+const sliceAmount = (amount: number): string => (amount === Infinity ? 'infinity' : String(amount))
+
+/** Runtimes round the quotas of containers up to whole percents for systemd, and a Pod needs no less. */
+function boundSlice(group: string, { cpuQuota, memoryBytes }: CgroupBounds): Promise<void> {
+  const cpu = cpuQuota === Infinity ? '' : `${Math.ceil((100 * cpuQuota) / cpuPeriodMicros)}%`
+  return setSlice(group, [`CPUQuota=${cpu}`, `MemoryMax=${sliceAmount(memoryBytes)}`])
+}
+
+/** A refusal of the kernel as limitsFailed; other errors as they are. */
+function asLimitsFailed(error: unknown): unknown {
+  const code = limitsFailed.is(error) ? undefined : failureCode(error)
+  return code === undefined ? error : limitsFailed.make({ reason: `the kernel does not set the limits of the Pod: ${code}` }, error)
 }
 
 export class PodCgroups {
@@ -70,8 +85,22 @@ export class PodCgroups {
       if (isEqual(now, next)) return
       await (this.#driver === 'systemd' ? boundSlice(group, next) : setCgroupBounds(group, next, abilities))
     } catch (error) {
-      const code = limitsFailed.is(error) ? undefined : failureCode(error)
-      throw code === undefined ? error : limitsFailed.make({ reason: `the kernel does not set the limits of the Pod: ${code}` }, error)
+      throw asLimitsFailed(error)
+    }
+  }
+
+  /** The group of all Pods. The root of all groups is the machine's, and not ours to bound. */
+  async groupOfAll(): Promise<string | undefined> {
+    return this.#root === undefined || basename(this.#root) === '' ? undefined : cgroupPath(await this.#known(), this.#root, [])
+  }
+
+  /** Bounds the memory or the processes of a group; only the latter may be Infinity. Rejects with limitsFailed. */
+  async limit(group: string, what: Bounded, amount: number, files: GroupFiles): Promise<void> {
+    try {
+      if (this.#driver === 'systemd') await setSlice(group, [`${what === 'memory' ? 'MemoryMax' : 'TasksMax'}=${sliceAmount(amount)}`])
+      else await writeFile(files.limitPath(group, what), amount === Infinity ? 'max' : String(amount), { flag: 'r+' })
+    } catch (error) {
+      throw asLimitsFailed(error)
     }
   }
 
@@ -95,4 +124,19 @@ export class PodCgroups {
     this.#driver ??= await this.#runtime.cgroupDriver()
     return this.#driver
   }
+}
+
+/** Has the metrics tell how long some work on control groups took. */
+export async function timed<T>({ clock, metrics }: Pick<KubeletDeps, 'clock' | 'metrics'>, operation: 'update' | 'destroy', work: Promise<T>): Promise<T> {
+  const startMs = clock.bootMs()
+  const result = await work
+  metrics.histogram(cgroupSeconds).observe({ operation_type: operation }, (clock.bootMs() - startMs) / 1000)
+  return result
+}
+
+/** Removes the groups of a Pod that is gone, and logs what stays. Nobody waits for it. */
+export function removeGroups(deps: Pick<KubeletDeps, 'clock' | 'metrics' | 'logger'>, cgroups: PodCgroups, podUid: string): void {
+  timed(deps, 'destroy', cgroups.remove(podUid)).then((groups) => {
+    if (groups.length > 0) deps.logger.debug('processes of a Pod that is gone are still on their way out', { groups })
+  }, (error: unknown) => deps.logger.warn('the control group of a Pod that is gone stays', { podUid, error }))
 }

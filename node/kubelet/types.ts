@@ -117,6 +117,14 @@ export interface KubeletOptions {
   readonly allowedUnsafeSysctls: readonly string[]
   /** The longest wait before a crashed container starts again. */
   readonly maxRestartDelaySeconds: number
+  /** What Pods do not get of the machine, in items such as `memory=512Mi`. */
+  readonly systemReserved: readonly string[]
+  /** When Pods are evicted, in items such as `memory.available<200Mi`. */
+  readonly evictionHard: readonly string[]
+  /** How long a condition of pressure outlasts its cause. */
+  readonly evictionTransitionSeconds: number
+  /** Processes of one Pod; 0 for a number that suits the machine, -1 for no limit. */
+  readonly podMaxPids: number
   /** Amounts that stand in for what the machine says; for several peers on one machine. */
   readonly capacity: { readonly [name: string]: string }
 }

@@ -4,6 +4,11 @@ import type { Container, ContainerStatus, EphemeralContainer, Pod, PodSpec, Reso
 import type { RuntimeContainerStatus, Sandbox } from './runtime/types.ts'
 import { assert, required } from '../../protocol/base/assert.ts'
 
+/** What a machine may run short of, by the names of Kubernetes. `allocatableMemory.available` is what its Pods have left together. */
+export type Signal =
+  | 'memory.available' | 'allocatableMemory.available' | 'pid.available'
+  | 'nodefs.available' | 'nodefs.inodesFree' | 'imagefs.available' | 'imagefs.inodesFree'
+
 /** What probes found of a container that runs. */
 export interface Health {
   /** Its startup probe has passed, or it has none. */
@@ -22,7 +27,7 @@ export interface Waiting {
 /** Why a Pod must end before its time. */
 export interface Eviction {
   /** What was measured, in the words of the reference's metrics. */
-  readonly signal: 'nodefs.available' | 'emptydirfs.limit' | 'ephemeralpodfs.limit' | 'ephemeralcontainerfs.limit'
+  readonly signal: Signal | 'emptydirfs.limit' | 'ephemeralpodfs.limit' | 'ephemeralcontainerfs.limit'
   readonly message: string
   /** It has kept to its limits and goes for the sake of the others: whoever counts its failures may leave this one out. */
   readonly isDisruption: boolean

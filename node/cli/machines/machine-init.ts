@@ -12,6 +12,8 @@ export const nodeOptions = ['--no-memory-protection-keys'] as const
 /** Ten times the weight of an ordinary program. */
 const daemonNice = -10
 
+const pressureTransitionSeconds = 10
+
 /** Text of the init script of one machine. */
 export function machineInit(config: YardConfig, machine: MachineLayout, daemonArguments: readonly string[]): string {
   const warden = join(dirname(config.main), 'kubelet/unique/warden.sh')
@@ -20,6 +22,8 @@ export function machineInit(config: YardConfig, machine: MachineLayout, daemonAr
   return `#!/bin/bash
 # First process of ${machine.name}. Written by shoal up; changes are overwritten.
 export PATH=${quoted(config.path)}
+# Who tries a full disk here does not want to wait five minutes after it.
+export SHOAL_EVICTION_PRESSURE_TRANSITION_SECONDS=${pressureTransitionSeconds}
 # The yard, which started this and leads the host's requests to peers, shares its session with the runtimes of all machines. As root
 # the session comes before other programs, and in it the yard first. Pods have control groups, which weigh as one program.
 { renice -n 0 $$; echo ${daemonNice} > /proc/self/autogroup; } > /dev/null 2>&1

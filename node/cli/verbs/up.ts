@@ -1,6 +1,6 @@
 // shoal up: a cluster of equal peers on this machine, ready to use. As root and as an ordinary user by the same code.
 // It walks the same way as real machines: start daemons, init on the first, an invitation, join on the others.
-import { existsSync, linkSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, linkSync, mkdirSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { spawn } from 'node:child_process'
 import { createServer } from 'node:net'
 import { availableParallelism } from 'node:os'
@@ -189,7 +189,9 @@ async function provideImages(config: YardConfig, progress: Progress): Promise<vo
     for (const [name] of wanted) {
       const target = join(folder, `${name}.tar`)
       rmSync(target, { force: true })
-      linkSync(join(images, `${name}.tar`), target)
+      // A machine's folder may be a disk of its own.
+      const provide = statSync(folder).dev === statSync(images).dev ? linkSync : copyFileSync
+      provide(join(images, `${name}.tar`), target)
     }
   }
 }

@@ -1,101 +1,105 @@
-// Measures what Pods have written to disk and has those end that must go. Only Pods with a limit are measured, unless the disk is
-// nearly full. One Pod goes at a time for the sake of the others: what its end frees is seen at the next look. Where there are many
-// files a measure takes seconds of a processor, and so the next one waits longer.
-import { join } from 'node:path'
+// Relieves one kind of shortage: makes room by what nobody misses, and if that is not enough ends one Pod, waits until what it had is free,
+// and looks again. Memory and disks each have an evictor, since a measure of a disk may take a minute.
 import type { Clock } from '../../base/clock.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
-import { runCommand } from '../../platform/processes.ts'
-import { evictLeastBytes, evictionRestMs, measureDiskRest, measureDiskRestMostMs, measureDiskTimeoutMs } from '../limits.ts'
-import type { MachineUse } from '../machine.ts'
-import { isDiskShort } from '../node/node-status.ts'
-import { podUidLabel } from '../spec/configs.ts'
-import { containersOf, identityOf, specOf } from '../view.ts'
+import { evictionWaitMs, measureDiskRest, measureDiskRestMostMs, measureRestLeastMs } from '../limits.ts'
 import type { Eviction } from '../view.ts'
-import type { Runtime } from '../runtime/types.ts'
-import { emptyFolder } from '../volumes/empty-dir.ts'
-import { hasDiskLimit, isEvictable, mostWasteful, overLimit, pressureMessage } from './plan.ts'
-import type { DiskUse } from './plan.ts'
+import { firstToGo, isEvictable, pressureMessage } from './plan.ts'
+import type { Use } from './plan.ts'
+import { isShort, leastUse, resourceOf } from './signals.ts'
+import type { Reading, Resource } from './signals.ts'
 
-/** A Pod that runs here. */
-export interface Evictable {
-  readonly pod: Pod
-  /** Ends it for good. */
-  evict(eviction: Eviction): void
+/** The Pods of this machine that have not ended. */
+export interface RunningPods {
+  list(): readonly Pod[]
+  /** Ends one for good. */
+  evict(pod: Pod, eviction: Eviction): void
 }
 
 export interface EvictorDeps {
   readonly clock: Clock
-  /** What containers have written beside their volumes, by id. */
-  readonly writableLayers: Runtime['writableLayers']
-  readonly containers: () => ReturnType<Runtime['listContainers']>
-  readonly running: () => readonly Evictable[]
-  readonly disk: () => Promise<Pick<MachineUse, 'diskBytes' | 'diskAvailableBytes'>>
-  /** The Pod's folder on disk. */
-  readonly podDirectory: (podUid: string) => string
-  readonly logFolder: (pod: Pod) => string
+  readonly running: RunningPods
+  /** The signals as they are now. */
+  readonly read: () => Promise<readonly Reading[]>
+  /** Frees something without ending a Pod; true if it is worth calling again. */
+  readonly reclaim: () => Promise<boolean>
+  /** What these Pods have of what is short. */
+  readonly measure: (pods: readonly Pod[], reading: Reading) => Promise<readonly Use[]>
+  /** A threshold is met, and something is done about it. */
+  readonly onAttempt: (resource: Resource) => void
 }
 
-/** Bytes below each of these folders; those that do not exist have none. */
-export async function folderBytes(folders: readonly string[]): Promise<ReadonlyMap<string, number>> {
-  const found = new Map<string, number>()
-  if (folders.length === 0) return found
-  // A program of its own: a million files would keep this thread from everything else. What vanishes meanwhile is no failure.
-  const { stdout } = await runCommand('du', ['-s', '-x', '-B1', '--', ...folders], { timeoutMs: measureDiskTimeoutMs })
-  for (const line of stdout.split('\n')) {
-    const [bytes = '', folder = ''] = line.split('\t')
-    if (folder !== '') found.set(folder, Number(bytes))
-  }
-  return found
-}
+/** How long to wait after a measure that took so long: where there are many files it takes seconds of a processor. */
+export const restAfter = (tookMs: number): number => Math.min(measureDiskRestMostMs, tookMs * measureDiskRest)
 
 export class Evictor {
   readonly #deps: EvictorDeps
-  #restsUntilMs = Number.NEGATIVE_INFINITY
+  readonly #settleMs: number
+  /** The Pod that was evicted last, while it may still run. */
+  #leaving: { readonly uid: string | undefined; readonly sinceMs: number } | undefined
+  #settlesAtMs = -Infinity
+  /** The uids of those that were evicted and still run: to choose one again would help no more. */
+  #evicted = new Set<string | undefined>()
+  /** The last attempt that found nobody to blame: it is repeated later, or when things get worse. */
+  #fruitless: { readonly readings: readonly Reading[]; readonly untilMs: number } | undefined
 
-  constructor(deps: EvictorDeps) {
+  /** `settleMs` is the time from the end of a Pod until what it had is free. */
+  constructor(deps: EvictorDeps, settleMs: number) {
     this.#deps = deps
+    this.#settleMs = settleMs
   }
 
-  /** Looks once, unless it still rests from the last time. Rejects with runtimeError. */
-  async look(): Promise<void> {
+  /** Acts on these signals, unless it waits. One call at a time. Rejects with runtimeError. */
+  async look(readings: readonly Reading[]): Promise<void> {
+    const short = readings.filter(isShort)
+    const waits = this.#waitsForPod()
+    // What the last Pod had is free: a shortage after this one has another cause.
+    if (short.length === 0 && this.#leaving === undefined) this.#settlesAtMs = -Infinity
+    if (waits || short.length === 0 || this.#rests(short)) return
     const { clock } = this.#deps
-    if (clock.bootMs() < this.#restsUntilMs) return
-    const running = this.#deps.running().filter(({ pod }) => isEvictable(pod))
-    if (running.length === 0) return
-    const disk = await this.#deps.disk()
-    const isShort = isDiskShort(disk)
-    const measured = isShort ? running : running.filter(({ pod }) => hasDiskLimit(pod))
-    if (measured.length === 0) return
     const startedMs = clock.bootMs()
-    const uses = await this.#measure(measured)
-    this.#restsUntilMs = clock.bootMs() + Math.min(measureDiskRestMostMs, (clock.bootMs() - startedMs) * measureDiskRest)
-    const over = measured.filter((each) => {
-      const passed = overLimit(useOf(uses, each))
-      if (passed !== undefined) each.evict({ ...passed, isDisruption: false })
-      return passed !== undefined
-    })
-    if (!isShort) return
-    const worst = over.length > 0 ? undefined : mostWasteful([...uses.values()], evictLeastBytes)
-    if (worst !== undefined) measured.find(({ pod }) => pod === worst.pod)?.evict({ signal: 'nodefs.available', message: pressureMessage(worst, disk.diskAvailableBytes), isDisruption: true })
-    // To look sooner would find the disk as short as before, and somebody else to blame for it.
-    if (over.length > 0 || worst !== undefined) this.#restsUntilMs = Math.max(this.#restsUntilMs, clock.bootMs() + evictionRestMs)
+    for (const reading of short) if (await this.#relieve(reading)) return
+    this.#fruitless = { readings: short, untilMs: clock.bootMs() + Math.max(measureRestLeastMs, restAfter(clock.bootMs() - startedMs)) }
   }
 
-  async #measure(running: readonly Evictable[]): Promise<ReadonlyMap<Pod, DiskUse>> {
-    const folderOf = (pod: Pod, volume: string): string => emptyFolder(this.#deps.podDirectory(identityOf(pod).uid), volume)
-    const logOf = (pod: Pod, container: string): string => join(this.#deps.logFolder(pod), container)
-    const volumesOf = (pod: Pod): readonly string[] => (specOf(pod).volumes ?? []).filter(({ emptyDir }) => emptyDir !== undefined && emptyDir.medium !== 'Memory').map(({ name }) => name)
-    const namesOf = (pod: Pod): readonly string[] => containersOf(pod).map(({ container }) => container.name)
-    const folders = running.flatMap(({ pod }) => [...volumesOf(pod).map((name) => folderOf(pod, name)), ...namesOf(pod).map((name) => logOf(pod, name))])
-    const [bytes, layers, containers] = await Promise.all([folderBytes(folders), this.#deps.writableLayers(), this.#deps.containers()])
-    const layersOf = (pod: Pod, name: string): number =>
-      containers.filter((each) => each.name === name && each.labels[podUidLabel] === identityOf(pod).uid).reduce((total, { id }) => total + (layers.get(id) ?? 0), 0)
-    return new Map(running.map(({ pod }) => [pod, {
-      pod,
-      folders: new Map(volumesOf(pod).map((name) => [name, bytes.get(folderOf(pod, name)) ?? 0])),
-      containers: new Map(namesOf(pod).map((name) => [name, layersOf(pod, name) + (bytes.get(logOf(pod, name)) ?? 0)])),
-    }]))
+  /** To look sooner would find the machine as short as before, and somebody else to blame for it. */
+  #waitsForPod(): boolean {
+    const nowMs = this.#deps.clock.bootMs()
+    if (this.#leaving === undefined) return nowMs < this.#settlesAtMs
+    const { uid, sinceMs } = this.#leaving
+    const stillRuns = this.#deps.running.list().some(({ metadata }) => metadata.uid === uid)
+    if (!stillRuns || nowMs - sinceMs >= evictionWaitMs) this.#leaving = undefined
+    this.#settlesAtMs = nowMs + this.#settleMs
+    return true
+  }
+
+  #rests(short: readonly Reading[]): boolean {
+    if (this.#fruitless === undefined || this.#deps.clock.bootMs() >= this.#fruitless.untilMs) return false
+    const { readings } = this.#fruitless
+    const availableBefore = ({ signal }: Reading): number => readings.find((each) => each.signal === signal)?.available ?? Infinity
+    return short.every((now) => availableBefore(now) - now.available < leastUse(now))
+  }
+
+  /** True if the shortage is over or a Pod goes. */
+  async #relieve(reading: Reading): Promise<boolean> {
+    const { clock, running } = this.#deps
+    this.#deps.onAttempt(resourceOf(reading.signal))
+    while (await this.#deps.reclaim()) if (await this.#stillShort(reading) === undefined) return true
+    const pods = running.list().filter((pod) => isEvictable(pod) && !this.#evicted.has(pod.metadata.uid))
+    const uses = pods.length === 0 ? [] : await this.#deps.measure(pods, reading)
+    // The kernel may have ended the culprit meanwhile, and the measure would blame another.
+    const now = await this.#stillShort(reading)
+    if (now === undefined) return true
+    const first = firstToGo(uses, now)
+    if (first === undefined) return false
+    running.evict(first.pod, { signal: now.signal, message: pressureMessage(first, now), isDisruption: true })
+    this.#leaving = { uid: first.pod.metadata.uid, sinceMs: clock.bootMs() }
+    this.#evicted = new Set(running.list().map(({ metadata }) => metadata.uid).filter((uid) => uid === first.pod.metadata.uid || this.#evicted.has(uid)))
+    this.#fruitless = undefined
+    return true
+  }
+
+  async #stillShort({ signal }: Reading): Promise<Reading | undefined> {
+    return (await this.#deps.read()).find((each) => each.signal === signal && isShort(each))
   }
 }
-
-const useOf = (uses: ReadonlyMap<Pod, DiskUse>, { pod }: Evictable): DiskUse => uses.get(pod) ?? { pod, folders: new Map(), containers: new Map() }

@@ -57,6 +57,13 @@ export class ImageRemoval {
     await this.#remove(removable.sort((a, b) => unusedMs(b) - unusedMs(a)), toFreeBytes)
   }
 
+  /** Looks at once, because Pods are about to be evicted. Answers false: a second look would find no more. Rejects with runtimeError. */
+  async makeRoom(): Promise<false> {
+    this.#lookedMs = Number.NEGATIVE_INFINITY
+    await this.look()
+    return false
+  }
+
   async #toFree(): Promise<number> {
     // Images may lie on another disk than the daemon's data: to remove them would not help there.
     const { diskBytes, diskAvailableBytes } = await this.#deps.disk((await this.#deps.runtime.imageFilesystem())?.mountpoint)

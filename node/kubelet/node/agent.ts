@@ -9,13 +9,13 @@ import type { Lease } from '../../objects/generated/coordination-v1.ts'
 import type { Node, NodeStatus } from '../../objects/generated/core-v1.ts'
 import type { DeviceAmounts } from '../devices/stock.ts'
 import { runtimeError } from '../errors.ts'
+import type { NodePressure } from '../eviction/pressure.ts'
 import type { Images } from '../images/images.ts'
 import { leaseAgainMs, leaseDurationSeconds, leaseRenewMs, nodeImagesMs, nodeStatusCheckMs, nodeStatusDroppedMs, nodeStatusReportMs, unreadyGraceMs } from '../limits.ts'
-import { readUse } from '../machine.ts'
 import type { Machine } from '../machine.ts'
 import type { Runtime, RuntimeHealth } from '../runtime/types.ts'
 import type { KubeletOptions, NodePlace } from '../types.ts'
-import { newNode, nodeAnnotations, nodeCapacity, nodeLabels, nodeStatus, nodeStatusChanged, nodeStatusPatch, placeMetadata } from './node-status.ts'
+import { newNode, nodeAnnotations, nodeAllocatable, nodeLabels, nodeStatus, nodeStatusChanged, nodeStatusPatch, placeMetadata } from './node-status.ts'
 import type { NodeFacts } from './node-status.ts'
 
 export interface AgentDeps {
@@ -30,6 +30,8 @@ export interface AgentDeps {
   readonly amendNode?: (status: NodeStatus, old: NodeStatus | undefined) => NodeStatus
   /** What device plugins bring to the machine. */
   readonly devices: () => DeviceAmounts
+  /** What the machine has left, and is short of. */
+  readonly pressure: Pick<NodePressure, 'readings' | 'pressures'>
   /** Whether the listing of the runtime works. */
   readonly runtimeHealthy: () => boolean
 }
@@ -48,7 +50,6 @@ export class NodeAgent {
   readonly #options: KubeletOptions
   #machine: Machine | undefined
   #kubeletPort = 0
-  #diskBytes = 0
   #reportedMs = 0
   /** The last write, and what the API made of it. */
   #written: { readonly sent: NodeStatus; readonly stored: NodeStatus } | undefined
@@ -88,7 +89,11 @@ export class NodeAgent {
 
   /** What Pods may take of this machine. */
   allocatable(): { readonly [name: string]: string } {
-    return this.#machine === undefined ? {} : nodeCapacity(this.#options, this.#machine, this.#diskBytes)
+    return this.#machine === undefined ? {} : nodeAllocatable(this.#options, this.#machine, this.#diskBytes())
+  }
+
+  #diskBytes(): number {
+    return this.#deps.pressure.readings.find(({ signal }) => signal === 'nodefs.available')?.capacity ?? 0
   }
 
   /** Something worth reporting may have changed. */
@@ -119,8 +124,6 @@ export class NodeAgent {
 
   async #facts(machine: Machine): Promise<NodeFacts> {
     const { runtime } = this.#deps
-    const use = await readUse(this.#options.dataDirectory)
-    this.#diskBytes = use.diskBytes
     const status = await runtime.status().catch((error: unknown) => {
       if (!runtimeError.is(error)) throw error
       return { runtimeReady: false, networkReady: false, message: error.message, handlers: [], hasGroupsPolicy: false }
@@ -130,7 +133,8 @@ export class NodeAgent {
     const hasNetwork = this.#deps.networkReady()
     return {
       machine,
-      use,
+      diskBytes: this.#diskBytes(),
+      pressures: this.#deps.pressure.pressures,
       images: this.#seen.images,
       handlers: this.#seen.handlers,
       hasGroupsPolicy: this.#seen.hasGroupsPolicy,

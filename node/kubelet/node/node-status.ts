@@ -5,15 +5,18 @@ import { volumesDirectory } from '../../objects/volumes/annotations.ts'
 import type { ContainerImage, Node, NodeCondition, NodeStatus } from '../../objects/generated/core-v1.ts'
 import { declaredFeatures, type Platform, usableHandlers } from '../abilities.ts'
 import type { DeviceAmounts } from '../devices/stock.ts'
+import { allocatableOf, kibibytes } from '../eviction/allocatable.ts'
+import { conditionWords, type Pressures, type PressureType, pressureTypes } from '../eviction/signals.ts'
 import { nodeImageNames, nodeImages, podsPerNode } from '../limits.ts'
-import type { Machine, MachineUse } from '../machine.ts'
+import type { Machine } from '../machine.ts'
 import type { RuntimeHandler, RuntimeImage } from '../runtime/types.ts'
 import { networksAnnotation, zoneAnnotation, zoneLabel, zoneOf } from '../../objects/node-address.ts'
 import type { KubeletOptions, NodePlace } from '../types.ts'
 
 export interface NodeFacts {
   readonly machine: Machine
-  readonly use: MachineUse
+  readonly diskBytes: number
+  readonly pressures: Pressures
   readonly runtime: { readonly name: string; readonly version: string; readonly ready: boolean; readonly networkReady: boolean; readonly message: string }
   readonly images: readonly RuntimeImage[]
   readonly handlers: readonly RuntimeHandler[]
@@ -25,15 +28,6 @@ export interface NodeFacts {
 }
 
 type Verdict = Pick<NodeCondition, 'type' | 'status' | 'reason' | 'message'>
-
-const memoryPressureBytes = 100 * 1024 * 1024
-const diskPressureShare = 0.1
-const diskPressureBytes = 1024 * 1024 * 1024
-const processPressureShare = 0.95
-
-/** Whether the disk is so full that Pods must not come here, and those that fill it must go. */
-export const isDiskShort = (use: Pick<MachineUse, 'diskBytes' | 'diskAvailableBytes'>): boolean =>
-  use.diskAvailableBytes < Math.min(diskPressureBytes, use.diskBytes * diskPressureShare)
 
 /** The labels that every kubelet sets; null for those that it takes away. */
 export function nodeLabels(options: KubeletOptions, machine: Machine): { readonly [name: string]: string | null } {
@@ -53,8 +47,8 @@ const present = (labels: { readonly [name: string]: string | null }): { readonly
 function capacity(options: KubeletOptions, facts: Pick<NodeFacts, 'machine'> & { readonly diskBytes: number }): { readonly [name: string]: string } {
   return {
     cpu: String(facts.machine.processors),
-    memory: `${Math.floor(facts.machine.memoryBytes / 1024)}Ki`,
-    'ephemeral-storage': `${Math.floor(facts.diskBytes / 1024)}Ki`,
+    memory: kibibytes(facts.machine.memoryBytes),
+    'ephemeral-storage': kibibytes(facts.diskBytes),
     'hugepages-1Gi': '0',
     'hugepages-2Mi': '0',
     pods: String(podsPerNode),
@@ -65,23 +59,26 @@ function capacity(options: KubeletOptions, facts: Pick<NodeFacts, 'machine'> & {
 /** What people must know of limits here, where they hold only in part. */
 function unbounded(options: KubeletOptions, { cgroups }: Machine): string {
   if (options.rootless) return '; without root, limits are not enforced'
-  return cgroups.controllers.has('memory') ? '' : '; memory limits are not enforced: the kernel was started without them (add cgroup_enable=memory to its command line)'
+  if (!cgroups.controllers.has('memory')) return '; memory limits are not enforced: the kernel was started without them (add cgroup_enable=memory to its command line)'
+  return cgroups.controllers.has('pids') ? '' : '; the processes of Pods are not limited: this machine has no pids controller'
+}
+
+/** Kubernetes' words, and after them what is short. */
+function pressureVerdict(type: PressureType, pressures: Pressures): Verdict {
+  const cause = pressures.get(type)?.cause
+  const { well, short } = conditionWords[type]
+  if (cause === undefined) return { type, status: 'False', reason: `Kubelet${well.state}`, message: well.message }
+  return { type, status: 'True', reason: `Kubelet${short.state}`, message: `${short.message}: ${cause}` }
 }
 
 function conditions(options: KubeletOptions, facts: NodeFacts, old: readonly NodeCondition[]): readonly NodeCondition[] {
-  const { use, runtime } = facts
-  const pressed = (type: string, isPressed: boolean, ok: readonly [string, string], bad: readonly [string, string]): Verdict => {
-    const [reason, message] = isPressed ? bad : ok
-    return { type, status: isPressed ? 'True' : 'False', reason, message }
-  }
+  const { runtime } = facts
   const isReady = runtime.ready && runtime.networkReady
   const notReady = runtime.ready
     ? `container runtime network not ready: NetworkReady=false message:${runtime.message}`
     : `container runtime is down: ${runtime.message}`
   const verdicts: readonly Verdict[] = [
-    pressed('MemoryPressure', use.memoryAvailableBytes < memoryPressureBytes, ['KubeletHasSufficientMemory', 'kubelet has sufficient memory available'], ['KubeletHasInsufficientMemory', 'kubelet has insufficient memory available']),
-    pressed('DiskPressure', isDiskShort(use), ['KubeletHasNoDiskPressure', 'kubelet has no disk pressure'], ['KubeletHasDiskPressure', 'kubelet has disk pressure']),
-    pressed('PIDPressure', use.processes > use.processesMost * processPressureShare, ['KubeletHasSufficientPID', 'kubelet has sufficient PID available'], ['KubeletHasInsufficientPID', 'kubelet has insufficient PID available']),
+    ...pressureTypes.map((type) => pressureVerdict(type, facts.pressures)),
     { type: 'Ready', status: isReady ? 'True' : 'False', reason: isReady ? 'KubeletReady' : 'KubeletNotReady', message: isReady ? `kubelet is posting ready status${unbounded(options, facts.machine)}` : notReady },
   ]
   const now = timestamp(facts.nowMs)
@@ -96,9 +93,9 @@ const imageList = (images: readonly RuntimeImage[]): readonly ContainerImage[] =
   [...images].sort((a, b) => b.sizeBytes - a.sizeBytes).slice(0, nodeImages)
     .map((each) => ({ names: [...each.digests, ...each.tags].slice(0, nodeImageNames), sizeBytes: each.sizeBytes }))
 
-/** What Pods may take together; nothing is held back for the system yet. */
-export function nodeCapacity(options: KubeletOptions, machine: Machine, diskBytes: number): { readonly [name: string]: string } {
-  return capacity(options, { machine, diskBytes })
+/** What Pods may take together. */
+export function nodeAllocatable(options: KubeletOptions, machine: Machine, diskBytes: number): { readonly [name: string]: string } {
+  return { ...capacity(options, { machine, diskBytes }), ...allocatableOf({ ...machine, diskBytes }, options), ...options.capacity }
 }
 
 /** The whole status; conditions and resources of others are kept, transition times move with the status only. */
@@ -106,11 +103,11 @@ export function nodeStatus(options: KubeletOptions, facts: NodeFacts, old: NodeS
   const { machine, runtime } = facts
   const platform: Platform = { ...facts, kernel: machine.kernel, rootless: options.rootless }
   // What others advertise in the capacity, Pods may take like the rest (Kubernetes documentation, Advertise Extended Resources for a Node).
-  const amounts = { ...old?.capacity, ...facts.devices.capacity, ...capacity(options, { machine, diskBytes: facts.use.diskBytes }) }
+  const amounts = { ...old?.capacity, ...facts.devices.capacity, ...capacity(options, facts) }
   return {
     addresses: [...options.addresses.map((address) => ({ type: 'InternalIP', address })), ...facts.place?.addresses ?? [], { type: 'Hostname', address: options.nodeName }],
     capacity: amounts,
-    allocatable: { ...amounts, ...facts.devices.allocatable },
+    allocatable: { ...amounts, ...nodeAllocatable(options, machine, facts.diskBytes), ...facts.devices.allocatable },
     conditions: conditions(options, facts, old?.conditions ?? []),
     daemonEndpoints: { kubeletEndpoint: { Port: facts.kubeletPort } },
     images: imageList(facts.images),

@@ -1,6 +1,6 @@
 // Requests and limits of containers as the kernel's control groups take them, and the quality of service class that
 // follows from them (Kubernetes documentation, Pod Quality of Service Classes). Pure.
-import type { Container, Pod, PodSpec, ResourceRequirements } from '../../objects/generated/core-v1.ts'
+import type { Container, Pod, PodSpec, ResourceRequirements, Volume } from '../../objects/generated/core-v1.ts'
 import { qualityOfService } from '../../objects/pods/quality.ts'
 import { amountsOf, specLimits } from '../../objects/pods/requests.ts'
 import { quantity, quantityMillis, quantityUnits } from '../../objects/quantity.ts'
@@ -66,6 +66,15 @@ export function podBounds(pod: Pod): CgroupBounds {
   return { cpuQuota: millis === undefined ? Infinity : cpuQuota(millis), memoryBytes: limitOf('memory') ?? Infinity }
 }
 
+/** The size of an emptyDir in memory: no more than its limit, than that of its Pod, and than all Pods may have. */
+export function memoryFolderBytes(pod: Pod, { emptyDir }: Volume, allocatable: { readonly [name: string]: string }): number {
+  const spec = specOf(pod)
+  const isLimited = ({ resources }: Pick<Container, 'resources'>): boolean => amount(resources?.limits, 'memory') !== undefined
+  const ofPod = isLimited(spec) || [...spec.initContainers ?? [], ...spec.containers].every(isLimited) ? specLimits(spec).get('memory') : undefined
+  const own = emptyDir?.sizeLimit === undefined ? undefined : quantityUnits(quantity(emptyDir.sizeLimit))
+  return Math.min(...[own, ofPod, amountsOf(allocatable).get('memory')].map((bytes) => (bytes === undefined || bytes <= 0 ? Infinity : bytes)))
+}
+
 /** Guaranteed, Burstable or BestEffort. */
 export const qosClass = (pod: Pod): string => qualityOfService(specOf(pod))
 
@@ -80,7 +89,7 @@ function memoryShare(spec: PodSpec, container: Container): number {
 /** How readily the kernel kills the container when memory runs out: by class and by its share of the machine's memory. */
 export function oomScore(pod: Pod, container: Container, machineMemoryBytes: number): number {
   const quality = qosClass(pod)
-  if (quality === 'Guaranteed') return -997
+  if (quality === 'Guaranteed' || specOf(pod).priorityClassName === 'system-node-critical') return -997
   if (quality === 'BestEffort') return 1000
   const score = 1000 - (1000 * memoryShare(specOf(pod), container)) / machineMemoryBytes
   return Math.floor(Math.min(999, Math.max(3, score)))

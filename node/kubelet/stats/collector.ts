@@ -4,6 +4,7 @@
 import { afterAbout, type Clock, type Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import { isRuntimeNotFound } from '../errors.ts'
+import type { Reading } from '../eviction/signals.ts'
 import { statsEveryMs } from '../limits.ts'
 import { containerNameLabel, podNameLabel, podNamespaceLabel, podUidLabel } from '../spec/configs.ts'
 import type { Runtime, RuntimeContainer } from '../runtime/types.ts'
@@ -19,6 +20,8 @@ export interface StatsDeps {
   readonly runtime: Pick<Runtime, 'listContainers' | 'listContainerStats' | 'containerPid'>
   readonly clock: Clock
   readonly logger: Logger
+  /** What the machine has left. */
+  readonly signals?: () => readonly Reading[]
 }
 
 /** The machine's own counts go under a key that no container has. */
@@ -68,7 +71,8 @@ export class StatsCollector {
   async measure(): Promise<void> {
     const containers = (await this.#deps.runtime.listContainers()).filter((each) => each.state === 'running')
     const counted = await this.#count(containers)
-    const now = new Map([...counted, [machineKey, readMachineUse(this.#deps.clock.wallMs())]])
+    const signals = this.#deps.signals?.() ?? []
+    const now = new Map([...counted, [machineKey, this.#machineUse(signals)]])
     const usageOf = (key: string): ReturnType<typeof usageBetween> => {
       const [before, after] = [this.#before.get(key), now.get(key)]
       return before === undefined || after === undefined ? undefined : usageBetween(before, after)
@@ -82,9 +86,16 @@ export class StatsCollector {
         startedMs: container.createdMs, usage,
       }]
     })
-    this.#latest = { nodeName: this.#options.nodeName, node: usageOf(machineKey), containers: stats }
+    this.#latest = { nodeName: this.#options.nodeName, node: usageOf(machineKey), containers: stats, signals }
     this.#past.note(this.#latest, this.#deps.clock.wallMs())
     this.#before = now
+  }
+
+  /** A machine in a container with a limit has less memory than its kernel, and uses only what the container does. */
+  #machineUse(signals: readonly Reading[]): UsageSample {
+    const ofKernel = readMachineUse(this.#deps.clock.wallMs())
+    const memory = signals.find(({ signal }) => signal === 'memory.available')
+    return memory === undefined ? ofKernel : { ...ofKernel, memoryBytes: memory.capacity - memory.available }
   }
 
   #next(delayMs: number): void {

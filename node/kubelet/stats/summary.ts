@@ -1,10 +1,12 @@
 // What this machine and its containers use, in the two forms in which kubelets say it: the JSON of /stats/summary and the
-// metrics of /metrics/resource. Of disks only the volumes are measured, and networks are not. Pure.
+// metrics of /metrics/resource. Of disks only the whole and the volumes are measured, and networks are not. Pure.
 // Source: Kubernetes, stats/v1alpha1 Summary; Kubernetes metrics reference (resource metrics).
 import { timestamp } from '../../base/clock.ts'
 import { expositionText } from '../../base/exposition.ts'
 import type { LabelSet, Sample } from '../../base/exposition.ts'
 import type { Pressure, Pressures } from '../../platform/kernel/pressure.ts'
+import type { Reading } from '../eviction/signals.ts'
+import type { Signal } from '../view.ts'
 import type { Room } from '../volumes/guarded-paths.ts'
 import type { Usage } from './usage.ts'
 
@@ -23,6 +25,8 @@ export interface MachineStats {
   readonly nodeName: string
   readonly node: Usage | undefined
   readonly containers: readonly ContainerStats[]
+  /** What the machine has left. */
+  readonly signals?: readonly Reading[]
 }
 
 /** A volume of a Pod with its room. */
@@ -41,12 +45,12 @@ export interface MachinePressures {
 
 const psi = (pressure: Pressure | undefined): object => (pressure === undefined ? {} : { psi: pressure })
 
-function figures(usage: Usage, { cpu, memory, io }: Pressures = {}): object {
+function figures(usage: Usage, { cpu, memory, io }: Pressures = {}, availableBytes?: number): object {
   const time = timestamp(usage.atMs)
   return {
     // The reference's summary does not say over which time a rate was taken; readers of the reference skip what they don't know.
     cpu: { time, usageNanoCores: usage.cpuNanoCores, usageCoreNanoSeconds: usage.cpuNanos, windowMs: usage.windowMs, ...psi(cpu) },
-    memory: { time, workingSetBytes: usage.memoryBytes, ...psi(memory) },
+    memory: { time, ...(availableBytes === undefined ? {} : { availableBytes }), workingSetBytes: usage.memoryBytes, ...psi(memory) },
     ...(io === undefined ? {} : { io: { time, psi: io } }),
   }
 }
@@ -67,6 +71,27 @@ const volumeFigures = ({ name, claim, room }: VolumeStats): object => ({
   inodes: room.inodes, inodesFree: room.freeInodes, inodesUsed: room.inodes - room.freeInodes,
 })
 
+function diskFigures(time: string, bytes: Reading, inodes: Reading | undefined): object {
+  const ofInodes = inodes === undefined ? {} : { inodes: inodes.capacity, inodesFree: inodes.available, inodesUsed: inodes.capacity - inodes.available }
+  return { time, capacityBytes: bytes.capacity, availableBytes: bytes.available, usedBytes: bytes.capacity - bytes.available, ...ofInodes }
+}
+
+/** The machine, with the figures from which Kubernetes takes its signals of eviction. */
+function nodeFigures(usage: Usage, signals: readonly Reading[], pressures: Pressures | undefined): object {
+  const time = timestamp(usage.atMs)
+  const find = (wanted: Signal): Reading | undefined => signals.find(({ signal }) => signal === wanted)
+  const [disk, images, pods, pids] = [find('nodefs.available'), find('imagefs.available'), find('allocatableMemory.available'), find('pid.available')]
+  const fs = disk === undefined ? undefined : diskFigures(time, disk, find('nodefs.inodesFree'))
+  const imageFs = images === undefined ? fs : diskFigures(time, images, find('imagefs.inodesFree'))
+  const podsMemory = pods === undefined ? undefined : { time, availableBytes: pods.available, workingSetBytes: pods.capacity - pods.available }
+  return {
+    ...figures(usage, pressures, find('memory.available')?.available),
+    ...(podsMemory === undefined ? {} : { systemContainers: [{ name: 'pods', memory: podsMemory }] }),
+    ...(fs === undefined ? {} : { fs, runtime: { imageFs } }),
+    ...(pids === undefined ? {} : { rlimit: { time, maxpid: pids.capacity, curproc: pids.capacity - pids.available } }),
+  }
+}
+
 /** The document of /stats/summary. */
 export function summaryOf(stats: MachineStats, volumes: readonly VolumeStats[] = [], pressures?: MachinePressures): unknown {
   const pods = podsOf(stats).flatMap((containers) => {
@@ -81,7 +106,7 @@ export function summaryOf(stats: MachineStats, volumes: readonly VolumeStats[] =
       ...(volumes.some(({ podUid }) => podUid === first.podUid) ? { volume: volumes.filter(({ podUid }) => podUid === first.podUid).map(volumeFigures) } : {}),
     }]
   })
-  return { node: { nodeName: stats.nodeName, ...(stats.node === undefined ? {} : figures(stats.node, pressures?.node)) }, pods }
+  return { node: { nodeName: stats.nodeName, ...(stats.node === undefined ? {} : nodeFigures(stats.node, stats.signals ?? [], pressures?.node)) }, pods }
 }
 
 /** The text of /metrics/resource. */

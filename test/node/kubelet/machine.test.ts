@@ -5,12 +5,11 @@ import { architectureName, readMachine, readUse } from '../../../node/kubelet/ma
 describe('kubelet / machine', () => {
   it('has processors, memory and a kernel', async () => {
     const machine = await readMachine()
-    ok(machine.processors > 0 && machine.memoryBytes > 0 && machine.kernel !== '' && machine.bootId !== '')
+    ok(machine.processors > 0 && machine.memoryBytes > 0 && machine.processes > 0 && machine.kernel !== '' && machine.bootId !== '')
   })
   it('uses less than it has', async () => {
     const use = await readUse('/')
-    ok(use.diskAvailableBytes <= use.diskBytes && use.memoryAvailableBytes > 0)
-    ok(use.processes > 0 && use.processes < use.processesMost)
+    ok(use.diskAvailableBytes <= use.diskBytes)
   })
   it('names architectures as images do', () => {
     equal(architectureName('x64'), 'amd64')

@@ -1,6 +1,8 @@
 #!/bin/bash
 # First process of peer-1. Written by shoal up; changes are overwritten.
 export PATH='/usr/bin:/bin'
+# Who tries a full disk here does not want to wait five minutes after it.
+export SHOAL_EVICTION_PRESSURE_TRANSITION_SECONDS=10
 # The yard, which started this and leads the host's requests to peers, shares its session with the runtimes of all machines. As root
 # the session comes before other programs, and in it the yard first. Pods have control groups, which weigh as one program.
 { renice -n 0 $$; echo -10 > /proc/self/autogroup; } > /dev/null 2>&1

@@ -1,110 +1,98 @@
-// What Pods have written, measured on real folders, and who is told to go.
-import { deepEqual, equal, match } from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+// One Pod at a time, and only when nothing else helps.
+import { deepEqual, equal } from 'node:assert/strict'
 import { Evictor } from '../../../../node/kubelet/eviction/evictor.ts'
-import { podUidLabel } from '../../../../node/kubelet/spec/configs.ts'
-import type { Eviction } from '../../../../node/kubelet/view.ts'
-import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
+import type { Reading } from '../../../../node/kubelet/eviction/signals.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makeContainer, makePod, named } from '../../../support/pod-fixtures.ts'
+import { makePod } from '../../../support/pod-fixtures.ts'
 
-const mebi = 1024 ** 2
+/** A disk with a threshold of 100, and Pods that have written so much. */
+class Disk {
+  readonly clock = new ManualClock()
+  readonly written: Map<string, number>
+  readonly evicted: string[] = []
+  /** What can go without an eviction. */
+  readonly spare: number[] = []
+  available = 50
+  measures = 0
+  whileMeasuring = (): void => undefined
+  readonly #evictor = new Evictor({
+    clock: this.clock,
+    running: { list: () => [...this.written.keys()].map((uid) => makePod({}, { uid })), evict: ({ metadata: { uid = '' } }) => this.evicted.push(uid) },
+    read: () => Promise.resolve(this.#readings()),
+    reclaim: () => {
+      const freed = this.spare.shift()
+      this.available += freed ?? 0
+      return Promise.resolve(freed !== undefined)
+    },
+    measure: (pods) => {
+      this.measures++
+      this.whileMeasuring()
+      return Promise.resolve(pods.map((pod) => ({ pod, used: this.written.get(pod.metadata.uid ?? '') ?? 0 })))
+    },
+    onAttempt: () => undefined,
+  }, 30_000)
+
+  constructor(written: { readonly [uid: string]: number }) {
+    this.written = new Map(Object.entries(written))
+  }
+
+  #readings(): readonly Reading[] {
+    return [{ signal: 'nodefs.available', capacity: 1_000, available: this.available, threshold: 100 }]
+  }
+
+  /** Looks once a second. */
+  async pass(seconds: number): Promise<readonly string[]> {
+    for (let second = 0; second < seconds; second++) {
+      await this.#evictor.look(this.#readings())
+      this.clock.advance(1_000)
+    }
+    return this.evicted
+  }
+}
 
 describe('kubelet / eviction / evictor', () => {
-  let folder: string
-  let gone: string[]
-  let evictions: Eviction[]
-  let availableBytes: number
-  const layers = new Map<string, number>()
-  beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'shoal-evictor-'))
-    gone = []
-    evictions = []
-    availableBytes = 50_000 * mebi
-    layers.clear()
+  it('measures nobody while there is room', async () => {
+    const disk = new Disk({ large: 800 })
+    disk.available = 100
+    deepEqual([await disk.pass(5), disk.measures], [[], 0])
   })
-  afterEach(() => rmSync(folder, { recursive: true, force: true }))
-  const evictorOf = (pods: readonly Pod[], clock = new ManualClock(), measured = (): void => undefined): Evictor => new Evictor({
-    clock,
-    writableLayers: () => {
-      measured()
-      return Promise.resolve(layers)
-    },
-    containers: () => Promise.resolve(pods.map(({ metadata: { uid = '' } }) => makeContainer({ id: `${uid}-main`, labels: { [podUidLabel]: uid } }))),
-    disk: () => Promise.resolve({ diskBytes: 100_000 * mebi, diskAvailableBytes: availableBytes }),
-    podDirectory: (uid) => join(folder, uid), logFolder: (pod) => join(folder, 'logs', pod.metadata.uid ?? ''),
-    running: () => pods.map((pod) => ({
-      pod,
-      evict: (eviction) => {
-        gone.push(`${pod.metadata.uid}: ${eviction.message}`)
-        evictions.push(eviction)
-      },
-    })),
+  it('removes what nobody misses first, and no more of it than it must', async () => {
+    const disk = new Disk({ large: 800 })
+    disk.spare.push(30, 30, 30)
+    deepEqual([await disk.pass(5), disk.spare], [[], [30]])
   })
-  const look = (...pods: readonly Pod[]): Promise<void> => evictorOf(pods).look()
-
-  it('is told by a volume that has outgrown its limit, and by what lies beside volumes', async () => {
-    const volumes = [{ name: 'work', emptyDir: { sizeLimit: '1Mi' } }]
-    const work = join(folder, 'a/volumes/kubernetes.io~empty-dir/work')
-    mkdirSync(work, { recursive: true })
-    const pods = [makePod({ volumes }, { uid: 'a' }), makePod({ containers: [named('main', { resources: { limits: { 'ephemeral-storage': '1Mi' } } })] }, { uid: 'b' })]
-    writeFileSync(join(work, 'file'), Buffer.alloc(mebi / 2))
-    layers.set('b-main', mebi / 2)
-    await look(...pods)
-    equal(gone.length, 0)
-    writeFileSync(join(work, 'file'), Buffer.alloc(2 * mebi))
-    mkdirSync(join(folder, 'logs/b/main'), { recursive: true })
-    writeFileSync(join(folder, 'logs/b/main/0.log'), Buffer.alloc(mebi))
-    await look(...pods)
-    deepEqual(gone.map((each) => each.slice(0, 24)), ['a: Usage of EmptyDir vol', 'b: Pod ephemeral local s'])
-    deepEqual(evictions.map(({ isDisruption }) => isDisruption), [false, false])
+  it('waits for the end of one and for what it had, before it blames another', async () => {
+    const disk = new Disk({ other: 100, greedy: 300 })
+    deepEqual(await disk.pass(50), ['greedy'])
+    disk.written.delete('greedy')
+    deepEqual(await disk.pass(29), ['greedy'])
+    deepEqual(await disk.pass(3), ['greedy', 'other'])
   })
-  it('is measured less often where that takes long', async () => {
-    const clock = new ManualClock()
-    let measures = 0
-    const evictor = evictorOf([makePod({ volumes: [{ name: 'work', emptyDir: { sizeLimit: '1Mi' } }] }, { uid: 'a' })], clock, () => {
-      measures++
-      clock.advance(2_000)
-    })
-    for (let looks = 0; looks < 7; looks++) {
-      await evictor.look()
-      clock.advance(10_000)
-    }
-    equal(measures, 2)
+  it('acts at once on a new shortage when the last is over', async () => {
+    const disk = new Disk({ other: 100, greedy: 300 })
+    await disk.pass(1)
+    disk.written.delete('greedy')
+    disk.available = 350
+    await disk.pass(1)
+    disk.available = 50
+    deepEqual(await disk.pass(1), ['greedy', 'other'])
   })
-  it('while the disk is nearly full it is the one that helps most, one at a time', async () => {
-    for (const [uid, size] of [['a', 100], ['b', 300], ['c', 1]] as const) layers.set(`${uid}-main`, size * mebi)
-    const pods = ['a', 'b', 'c'].map((uid) => makePod({}, { uid }))
-    await look(...pods)
-    equal(gone.length, 0)
-    availableBytes = 100 * mebi
-    await look(...pods)
-    deepEqual(gone.length, 1)
-    match(gone[0] ?? '', /^b: The node was low on resource: ephemeral-storage\. Available: 104857600\. The pod was using 314572800, request is 0/)
-    equal(evictions[0]?.isDisruption, true)
+  it('does not wait for ever for one that cannot be ended', async () => {
+    const disk = new Disk({ other: 100, stuck: 300 })
+    deepEqual(await disk.pass(100), ['stuck', 'other'])
   })
-  it('leaves time to remove what one has written before it blames another', async () => {
-    availableBytes = 100 * mebi
-    const pods = [makePod({}, { uid: 'greedy' }), makePod({}, { uid: 'other' })]
-    for (const [uid, size] of [['greedy', 300], ['other', 100]] as const) layers.set(`${uid}-main`, size * mebi)
-    const clock = new ManualClock()
-    const evictor = evictorOf(pods, clock)
-    await evictor.look()
-    pods.shift()
-    clock.advance(20_000)
-    await evictor.look()
-    deepEqual(gone.map((each) => each.split(':')[0]), ['greedy'])
-    clock.advance(20_000)
-    await evictor.look()
-    deepEqual(gone.map((each) => each.split(':')[0]), ['greedy', 'other'])
+  it('evicts nobody if the shortage has ended during the measure', async () => {
+    const disk = new Disk({ innocent: 300 })
+    disk.whileMeasuring = () => { disk.available = 500 }
+    deepEqual(await disk.pass(2), [])
   })
-  it('is never one that the cluster itself needs, whatever it wrote', async () => {
-    availableBytes = 100 * mebi
-    const containers = [named('main', { resources: { limits: { 'ephemeral-storage': '1Mi' } } })]
-    for (const uid of ['critical', 'important']) layers.set(`${uid}-main`, 300 * mebi)
-    await look(makePod({ priority: 2_000_000_000, containers }, { uid: 'critical' }), makePod({ priority: 1_000_000_000 }, { uid: 'important' }))
-    deepEqual(gone.map((each) => each.split(':')[0]), ['important'])
+  it('measures seldom where that takes long and finds nobody, but at once when things get worse', async () => {
+    const disk = new Disk({ small: 1 })
+    disk.whileMeasuring = () => disk.clock.advance(2_000)
+    await disk.pass(50)
+    equal(disk.measures, 1)
+    disk.written.set('small', 40)
+    disk.available = 10
+    deepEqual(await disk.pass(1), ['small'])
   })
 })

@@ -1,37 +1,54 @@
-// Who goes for what it has written: Kubernetes documentation, Local ephemeral storage; Node-pressure Eviction.
-import { equal } from 'node:assert/strict'
+// Who goes while a machine is short, and who is refused: Kubernetes documentation, Node-pressure Eviction.
+import { deepEqual, equal } from 'node:assert/strict'
+import { firstToGo, pressureMessage, pressureRefusal, type Use } from '../../../../node/kubelet/eviction/plan.ts'
+import type { PressureType, Reading } from '../../../../node/kubelet/eviction/signals.ts'
+import type { Signal } from '../../../../node/kubelet/view.ts'
 import type { PodSpec } from '../../../../node/objects/generated/core-v1.ts'
-import { hasDiskLimit, mostWasteful, overLimit } from '../../../../node/kubelet/eviction/plan.ts'
-import type { DiskUse } from '../../../../node/kubelet/eviction/plan.ts'
 import { makePod, named } from '../../../support/pod-fixtures.ts'
 
 const mebi = 1024 ** 2
-const use = (spec: Partial<PodSpec>, folders: { readonly [name: string]: number }, containers: { readonly [name: string]: number } = {}): DiskUse =>
-  ({ pod: makePod(spec), folders: new Map(Object.entries(folders)), containers: new Map(Object.entries(containers)) })
-const limited = (name: string, limit: string): ReturnType<typeof named> => named(name, { resources: { limits: { 'ephemeral-storage': limit } } })
+const short = (signal: Signal, threshold = 100 * mebi): Reading => ({ signal, threshold, capacity: 10 * threshold, available: threshold / 2 })
+const requesting = (requests: { readonly [name: string]: string }): Partial<PodSpec> => ({ containers: [named('main', { resources: { requests } })] })
+const use = (uid: string, used: number, spec: Partial<PodSpec> = {}): Use => ({ pod: makePod(spec, { uid }), used })
+
+function order(uses: readonly Use[], reading: Reading): readonly (string | undefined)[] {
+  const first = firstToGo(uses, reading)
+  return first === undefined ? [] : [first.pod.metadata.uid, ...order(uses.filter((each) => each !== first), reading)]
+}
 
 describe('kubelet / eviction / plan', () => {
-  it('an empty folder has its own limit, unless it is memory', () => {
-    const volumes = [{ name: 'work', emptyDir: { sizeLimit: '1Mi' } }]
-    equal(overLimit(use({ volumes }, { work: mebi })), undefined)
-    equal(overLimit(use({ volumes }, { work: mebi + 1 }))?.message, 'Usage of EmptyDir volume "work" exceeds the limit "1Mi". ')
-    equal(hasDiskLimit(makePod({ volumes })), true)
-    equal(hasDiskLimit(makePod({ volumes: [{ name: 'work', emptyDir: { medium: 'Memory', sizeLimit: '1Mi' } }] })), false)
+  for (const [signal, resource] of [['memory.available', 'memory'], ['nodefs.available', 'ephemeral-storage']] as const) {
+    it(`${resource}: who is beyond its request, then the least important, then who is furthest beyond`, () => {
+      const uses = [
+        use('within, important', 90 * mebi, { ...requesting({ [resource]: '100Mi' }), priority: 5 }),
+        use('within', 900 * mebi, { ...requesting({ [resource]: '1Gi' }), priority: -5 }),
+        use('beyond, important', 900 * mebi, { priority: 5 }),
+        use('a little beyond', 500 * mebi, requesting({ [resource]: '490Mi' })),
+        use('far beyond', 50 * mebi),
+        use('critical', 900 * mebi, { priority: 2_000_000_000 }),
+        use('too small to help', mebi, { priority: -9 }),
+      ]
+      deepEqual(order(uses, short(signal)), ['far beyond', 'a little beyond', 'beyond, important', 'within', 'within, important'])
+    })
+  }
+  for (const signal of ['pid.available', 'nodefs.inodesFree'] as const) {
+    it(`${signal}: the least important, then who has most`, () => {
+      const uses = [use('important', 9_000, { priority: 1 }), use('some', 2_000), use('many', 3_000, requesting({ memory: '1Gi' })), use('few', 3)]
+      deepEqual(order(uses, short(signal, 5_000)), ['many', 'some', 'important'])
+    })
+  }
+  it('says why in the words of Kubernetes', () => {
+    const containers = [named('main', { resources: { requests: { memory: '64Mi' } } }), named('modest', { resources: { requests: { memory: '1Gi' } } })]
+    const leak = { ...use('a', 0, { containers }), containers: new Map([['main', 300 * mebi + 1024], ['modest', mebi]]) }
+    equal(pressureMessage(leak, short('allocatableMemory.available')), 'The node was low on resource: memory. Threshold quantity: 100Mi, available: 50Mi. '
+      + 'Container main was using 307201Ki, request is 64Mi, has larger consumption of memory. ')
+    equal(pressureMessage(use('a', 900), short('pid.available', 2_000)), 'The node was low on resource: pids. Threshold quantity: 2k, available: 1k. ')
   })
-  it('a container has its limit, and so has the Pod when all of them have one', () => {
-    const both = { containers: [limited('a', '1Mi'), limited('b', '1Mi')] }
-    equal(overLimit(use(both, { work: mebi }, { a: mebi })), undefined)
-    equal(overLimit(use(both, { work: mebi }, { a: mebi, b: 1 }))?.message, `Pod ephemeral local storage usage exceeds the total limit of containers ${2 * mebi}. `)
-    const one = { containers: [limited('a', '1Mi'), named('b')] }
-    equal(overLimit(use(one, { work: 9 * mebi }, { a: mebi, b: 9 * mebi })), undefined)
-    equal(overLimit(use(one, {}, { a: mebi + 1 }))?.message, 'Container a exceeded its local ephemeral storage limit "1Mi". ')
-  })
-  it('on a full disk the least important goes first, then who is furthest beyond its request, and nobody for little', () => {
-    const modest = use({ containers: [named('main', { resources: { requests: { 'ephemeral-storage': '90Mi' } } })] }, {}, { main: 100 * mebi })
-    const greedy = use({}, {}, { main: 50 * mebi })
-    const important = use({ priority: 5 }, {}, { main: 500 * mebi })
-    equal(mostWasteful([modest, greedy, important], mebi), greedy)
-    equal(mostWasteful([modest, important], mebi), modest)
-    equal(mostWasteful([modest, greedy], 60 * mebi), undefined)
+  it('short of memory a Node refuses Pods without requests, and short of anything else all but critical ones', () => {
+    const pods = [{}, { tolerations: [{ key: 'node.kubernetes.io/memory-pressure', operator: 'Exists' }] }, requesting({ cpu: '1' }), { priority: 2_000_000_000 }].map((spec) => makePod(spec))
+    const refusals = (...types: readonly PressureType[]) => pods.map((pod) => pressureRefusal(pod, new Map(types.map((type) => [type, { cause: '', seenMs: 0 }]))))
+    const refused = (...types: readonly PressureType[]): readonly boolean[] => refusals(...types).map((each) => each !== undefined)
+    deepEqual([refused(), refused('MemoryPressure'), refused('PIDPressure')], [[false, false, false, false], [true, false, false, false], [true, true, true, false]])
+    deepEqual(refusals('MemoryPressure', 'DiskPressure')[2], { reason: 'Evicted', message: 'The node had condition: [MemoryPressure DiskPressure]. ' })
   })
 })

@@ -8,10 +8,11 @@ import { testOptions } from '../../../support/kubelet-bench.ts'
 const options = testOptions('/x')
 const facts: NodeFacts = {
   machine: {
-    processors: 4, memoryBytes: 8 * 1024 ** 3, swapBytes: 0, architecture: 'amd64', kernel: '6.1', osImage: 'Debian', machineId: 'm', bootId: 'b', systemUuid: 's',
-    cgroups: { isUnified: true, controllers: new Set(['cpu', 'memory']) },
+    processors: 4, memoryBytes: 8 * 1024 ** 3, processes: 32_768, swapBytes: 0, architecture: 'amd64', kernel: '6.1', osImage: 'Debian', machineId: 'm', bootId: 'b', systemUuid: 's',
+    cgroups: { isUnified: true, controllers: new Set(['cpu', 'memory', 'pids']) },
   },
-  use: { memoryAvailableBytes: 4 * 1024 ** 3, diskBytes: 100 * 1024 ** 3, diskAvailableBytes: 50 * 1024 ** 3, processes: 100, processesMost: 32_768 },
+  diskBytes: 100 * 1024 ** 3,
+  pressures: new Map(),
   runtime: { name: 'containerd', version: '1.6', ready: true, networkReady: true, message: '' },
   images: [{ id: 'i', tags: ['a:1'], digests: [], sizeBytes: 5, uid: undefined, username: '' }],
   handlers: [],
@@ -42,7 +43,7 @@ describe('kubelet / node / status', () => {
   it('says what the machine is and has', () => {
     const status = nodeStatus(options, facts, undefined)
     deepEqual(status.addresses, [{ type: 'InternalIP', address: '192.168.1.1' }, { type: 'Hostname', address: 'n1' }])
-    deepEqual([status.capacity?.['cpu'], status.capacity?.['memory'], status.allocatable?.['pods'], status.daemonEndpoints?.kubeletEndpoint?.Port], ['4', '8388608Ki', '110', 10250])
+    deepEqual([status.capacity?.['cpu'], status.capacity?.['memory'], status.allocatable?.['pods'], status.daemonEndpoints?.kubeletEndpoint?.Port], ['4', '8Gi', '110', 10250])
     deepEqual([status.nodeInfo?.containerRuntimeVersion, status.nodeInfo?.kubeletVersion, status.images], ['containerd://1.6', 'v1.32.3+shoal', [{ names: ['a:1'], sizeBytes: 5 }]])
     equal(nodeLabels(options, facts.machine)['kubernetes.io/hostname'], 'n1')
   })
@@ -61,10 +62,15 @@ describe('kubelet / node / status', () => {
     deepEqual(first.runtimeHandlers, handlers)
     deepEqual([nodeStatus(options, facts, first).runtimeHandlers, 'runtimeHandlers' in nodeStatus(options, facts, undefined)], [[], false])
   })
-  it('feels pressure', () => {
-    const use = { ...facts.use, memoryAvailableBytes: 1, diskAvailableBytes: 1, processes: 32_000 }
-    const status = nodeStatus(options, { ...facts, use }, undefined)
-    deepEqual(['MemoryPressure', 'DiskPressure', 'PIDPressure'].map((type) => condition(status, type).split(' ')[0]), ['True', 'True', 'True'])
+  it('holds something back from Pods', () => {
+    const { capacity, allocatable } = nodeStatus(options, facts, undefined)
+    deepEqual([allocatable?.['cpu'], allocatable?.['memory'], allocatable?.['ephemeral-storage']], ['4', '7426Mi', '99Gi'])
+    equal(capacity?.['ephemeral-storage'], '100Gi')
+  })
+  it('says what it is short of', () => {
+    const status = nodeStatus(options, { ...facts, pressures: new Map([['DiskPressure', { cause: 'it is full', seenMs: 0 }]]) }, undefined)
+    deepEqual(['MemoryPressure', 'DiskPressure', 'PIDPressure'].map((type) => condition(status, type)), ['False KubeletHasSufficientMemory', 'True KubeletHasDiskPressure', 'False KubeletHasSufficientPID'])
+    equal(status.conditions?.find(({ type }) => type === 'DiskPressure')?.message, 'kubelet has disk pressure: it is full')
   })
   it('keeps the times and conditions that are not its own to change', () => {
     const old = { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: 'long ago' }, { type: 'Custom', status: 'True' }] }

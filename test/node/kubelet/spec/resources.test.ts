@@ -1,6 +1,6 @@
 // Control group settings and quality of service (Kubernetes documentation, Pod Quality of Service Classes).
 import { deepEqual, equal } from 'node:assert/strict'
-import { containerResources, oomScore, podBounds, qosClass } from '../../../../node/kubelet/spec/resources.ts'
+import { containerResources, memoryFolderBytes, oomScore, podBounds, qosClass } from '../../../../node/kubelet/spec/resources.ts'
 import { makePod, named } from '../../../support/pod-fixtures.ts'
 
 describe('kubelet / spec / resources', () => {
@@ -38,5 +38,14 @@ describe('kubelet / spec / resources', () => {
     equal(score({}), 1000)
     equal(score({ limits: { cpu: '1', memory: '1Gi' }, requests: { cpu: '1', memory: '1Gi' } }), -997)
     equal(score({ requests: { memory: '512Mi' } }), 500)
+  })
+  it('what a node itself needs is killed last, whatever it requests', () => {
+    deepEqual(oomScore(makePod({ priorityClassName: 'system-node-critical' }), named('main'), 1024 ** 3), -997)
+  })
+  it('an emptyDir in memory is no larger than its limit, that of its Pod, and what Pods may have', () => {
+    const limited = named('a', { resources: { limits: { memory: '500' } } })
+    const size = (spec: object, sizeLimit?: string): number => memoryFolderBytes(makePod(spec), { name: 'v', emptyDir: { medium: 'Memory', sizeLimit } }, { memory: '1000' })
+    deepEqual([size({}), size({}, '0'), size({}, '10'), size({}, '2k')], [1000, 1000, 10, 1000])
+    deepEqual([size({ containers: [limited] }), size({ containers: [limited, named('b')] }), size({ resources: { limits: { memory: '700' } } })], [500, 1000, 700])
   })
 })

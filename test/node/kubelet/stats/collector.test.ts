@@ -20,7 +20,7 @@ describe('kubelet / stats / collector', () => {
     const { clock, runtime, collector } = start(false)
     runtime.counts.set('c1', { cpuNanos: 1_000_000_000, memoryBytes: 10 })
     await collector.measure()
-    deepEqual(collector.latest(), { nodeName: 'n1', node: undefined, containers: [] })
+    deepEqual(collector.latest(), { nodeName: 'n1', node: undefined, containers: [], signals: [] })
     await clock.advance(5_000)
     runtime.counts.set('c1', { cpuNanos: 2_000_000_000, memoryBytes: 20 })
     await collector.measure()

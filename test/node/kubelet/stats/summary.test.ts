@@ -41,4 +41,10 @@ describe('kubelet / stats / summary', () => {
     match(text, /^node_memory_working_set_bytes 900 1700000000000$/m)
     equal(text.split('\n').filter((line) => line.startsWith('# TYPE')).length, 7)
   })
+  it('tells what the machine has left where Kubernetes tells it', () => {
+    const names = ['memory.available', 'allocatableMemory.available', 'nodefs.available', 'nodefs.inodesFree', 'pid.available'] as const
+    const signals = names.map((signal, at) => ({ signal, capacity: 100, available: at + 1, threshold: 0 }))
+    const { node } = JSON.parse(JSON.stringify(summaryOf({ ...stats, signals })))
+    deepEqual([node.memory.availableBytes, node.systemContainers[0].memory.availableBytes, node.fs.availableBytes, node.runtime.imageFs.inodesFree, node.rlimit.curproc], [1, 2, 3, 4, 95])
+  })
 })

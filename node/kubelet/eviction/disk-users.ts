@@ -1,0 +1,81 @@
+// Who fills the disk. Pods with limits are measured every few seconds, and the others only while it is short. The sizes of claims are noted
+// now and then while it has room, so that the one that grows can be told from one that is merely large.
+import { stat } from 'node:fs/promises'
+import type { Clock } from '../../base/clock.ts'
+import type { Pod } from '../../objects/generated/core-v1.ts'
+import { ifMissing } from '../../platform/failures.ts'
+import { claimNewMs, claimSizesMs } from '../limits.ts'
+import { chargeOf, hasDiskLimit, overLimit } from './disk-plan.ts'
+import { measureClaims, measurePods } from './disk-use.ts'
+import type { DiskUseDeps, Measure } from './disk-use.ts'
+import { restAfter } from './evictor.ts'
+import type { RunningPods } from './evictor.ts'
+import { isEvictable } from './plan.ts'
+import type { Use } from './plan.ts'
+import { leastUse, resourceOf } from './signals.ts'
+import type { Reading } from './signals.ts'
+
+export interface DiskUsersDeps extends DiskUseDeps {
+  readonly clock: Clock
+  readonly running: RunningPods
+}
+
+const units = ['bytes', 'inodes'] as const
+
+export class DiskUsers {
+  readonly #deps: DiskUsersDeps
+  /** The sizes of claims before the disk became short, by path. */
+  readonly #before = { bytes: new Map<string, number>(), inodes: new Map<string, number>() }
+  #notedMs = -Infinity
+  #limitsDueMs = -Infinity
+
+  constructor(deps: DiskUsersDeps) {
+    this.#deps = deps
+  }
+
+  /** Ends the Pods that have passed a limit of their own, unless it still rests from the last measure. Rejects with runtimeError. */
+  async enforceLimits(): Promise<void> {
+    const { clock, running } = this.#deps
+    const startedMs = clock.bootMs()
+    const limited = running.list().filter((pod) => isEvictable(pod) && hasDiskLimit(pod))
+    if (limited.length === 0 || startedMs < this.#limitsDueMs) return
+    const uses = await measurePods(this.#deps, limited, { unit: 'bytes' })
+    this.#limitsDueMs = clock.bootMs() + restAfter(clock.bootMs() - startedMs)
+    for (const use of uses) {
+      const passed = overLimit(use)
+      if (passed !== undefined) running.evict(use.pod, { ...passed, isDisruption: false })
+    }
+  }
+
+  /** What these Pods are charged with on the disk that is short. Rejects with runtimeError. */
+  async charges(pods: readonly Pod[], reading: Reading): Promise<readonly Use[]> {
+    const measure: Measure = { unit: resourceOf(reading.signal) === 'inodes' ? 'inodes' : 'bytes', folder: reading.folder }
+    await this.#noteNewborn()
+    const [uses, claims] = await Promise.all([measurePods(this.#deps, pods, measure), measureClaims(this.#deps.claimFolders(), measure)])
+    return uses.map((use) => chargeOf(use, claims, this.#before[measure.unit], leastUse(reading)))
+  }
+
+  /** Notes the sizes of claims that are new here, and those of all if they are old and the disks are far from short. */
+  async noteClaims(disks: readonly Reading[]): Promise<void> {
+    const folders = this.#deps.claimFolders()
+    const nowMs = this.#deps.clock.bootMs()
+    const isDue = nowMs - this.#notedMs >= claimSizesMs && disks.every(({ available, threshold }) => available >= 2 * threshold)
+    if (isDue) this.#notedMs = nowMs
+    await this.#noteNewborn()
+    for (const unit of units) {
+      const sizes = this.#before[unit]
+      const measured = await measureClaims(folders.filter(({ path }) => isDue || !sizes.has(path)), { unit })
+      for (const path of sizes.keys()) if (!folders.some((each) => each.path === path)) sizes.delete(path)
+      for (const { path, used } of measured) sizes.set(path, used)
+    }
+  }
+
+  /** A folder that has just been made was empty then, whatever its Pod has written before it is first measured. */
+  async #noteNewborn(): Promise<void> {
+    for (const { path } of this.#deps.claimFolders()) {
+      if (this.#before.bytes.has(path)) continue
+      const bornMs = await stat(path).then(({ birthtimeMs }) => birthtimeMs, ifMissing(0))
+      if (Math.abs(this.#deps.clock.wallMs() - bornMs) < claimNewMs) for (const unit of units) this.#before[unit].set(path, 0)
+    }
+  }
+}
