@@ -156,7 +156,7 @@ export class Instants implements VolumeInstants {
       return { folder: places.instant, atMs, frozenMs: 0 }
     }
     if (!found.isDirectory()) throw pathFailed.make({ path: places.folder, reason: 'it is no folder: mount a disk there in place of a link to it' })
-    if (wish.hook !== undefined) await unlessAborted(runVolumeHook(this.#deps, places, wish.hook), signal)
+    if (wish.hook !== undefined) await unlessAborted(runVolumeHook(this.#deps, this.freezer, places, wish.hook), signal)
     const standstill = await canSnapshot(places.folder) ? await this.#snapshot(places, signal) : await this.#stage(places, wish, signal)
     return { folder: places.instant, ...standstill }
   }

@@ -9,7 +9,7 @@ import type { Runtime, RuntimeContainer } from '../../runtime/types.ts'
 import { containersOf, identityOf, specOf } from '../../view.ts'
 import type { ReadyVolumes } from '../ready-volumes.ts'
 import { noInstant } from './errors.ts'
-import type { RunningPod } from './freezing/freezer.ts'
+import type { Freezer, RunningPod } from './freezing/freezer.ts'
 import { saidMostChars } from './limits.ts'
 import type { Hook } from './types.ts'
 
@@ -93,22 +93,20 @@ function containerFor(hook: Hook, { pod, names }: User): string | undefined {
   return appsFirst.find(({ volumeMounts = [] }) => volumeMounts.some(({ name }) => names.includes(name)))?.name
 }
 
-/** Why the hook failed in this container; undefined if it did not. */
-async function failureOf({ runtime }: UsersDeps, hook: Hook, container: RuntimeContainer | undefined): Promise<string | undefined> {
-  if (container === undefined) return 'cannot run, for the container does not'
+async function attempt({ runtime }: UsersDeps, hook: Hook, containerId: string): Promise<{ readonly ok: boolean; readonly failure?: string }> {
   try {
-    const { exitCode, stdout, stderr } = await runtime.execSync(container.id, hook.command, hook.timeoutMs)
+    const { exitCode, stdout, stderr } = await runtime.execSync(containerId, hook.command, hook.timeoutMs)
     const said = Buffer.concat([stdout, stderr]).toString().trim().slice(-saidMostChars)
-    return exitCode === 0 ? undefined : `ended with status ${exitCode}${said === '' ? '' : `: ${said}`}`
+    return exitCode === 0 ? { ok: true } : { ok: false, failure: `ended with status ${exitCode}${said === '' ? '' : `: ${said}`}` }
   } catch (error) {
     if (!runtimeError.is(error)) throw error
     const { isLate = false, isSilent = false, reason } = error.details
-    return isLate || isSilent ? `did not end within ${hook.timeoutMs / 1000} s` : `cannot run: ${reason}`
+    return { ok: false, failure: isLate || isSilent ? `did not end within ${hook.timeoutMs / 1000} s` : `cannot run: ${reason}` }
   }
 }
 
 /** Runs the hook in each Pod that runs with the volume and has a container for it. Rejects with noInstant. */
-export async function runVolumeHook(deps: UsersDeps, own: OwnVolume, hook: Hook): Promise<void> {
+export async function runVolumeHook(deps: UsersDeps, freezer: Pick<Freezer, 'undisturbed'>, own: OwnVolume, hook: Hook): Promise<void> {
   const refuse = (reason: string): Error => noInstant.make({ volume: own.name, obstacle: 'hook', reason })
   const users = await usersOf(deps, own)
   const places = users.flatMap((user) => {
@@ -117,7 +115,9 @@ export async function runVolumeHook(deps: UsersDeps, own: OwnVolume, hook: Hook)
   })
   if (hook.container !== undefined && users.length > 0 && places.length === 0) throw refuse(`its hook is for the container ${hook.container}, which none of its Pods has`)
   for (const { pod, running, name } of places) {
-    const failure = await failureOf(deps, hook, running.find((container) => container.name === name))
+    const id = running.find((container) => container.name === name)?.id
+    // The Pod may be frozen for another of its volumes.
+    const { failure } = id === undefined ? { failure: 'cannot run, for the container does not' } : await freezer.undisturbed(id, () => attempt(deps, hook, id))
     if (failure !== undefined) throw refuse(`its hook in the container ${name} of the Pod ${identityOf(pod).name} ${failure}`)
   }
 }

@@ -107,6 +107,7 @@ export class Freezer {
   async #awaitStarts({ volume, signal }: FrozenWork): Promise<void> {
     const patience = AbortSignal.any([signal, AbortSignal.timeout(startsPatienceMs)])
     await unlessAborted(Promise.allSettled(this.#starts), patience)
+    signal.throwIfAborted()
     if (patience.aborted) throw noInstant.make({ volume, obstacle: 'other', reason: 'a container on its machine is still being started' })
   }
 
