@@ -193,7 +193,7 @@ export class Storage {
       const reason = agreementReason(error)
       if (reason === undefined) throw error
       // The others go on: what is old here would be a step back for whoever saw more through them.
-      if (reason === 'diskFull') throw serviceUnavailable(diskFullText, 0)
+      if (reason === 'diskFull') throw serviceUnavailable(disksIn(error) ?? diskFullText, 0)
       if (reason === 'behind') throw serviceUnavailable(behindText)
       return this.#staleness()
     }
@@ -240,9 +240,9 @@ export class Storage {
           // It was waited for already; kubectl would hide the message behind ten more tries.
           throw serviceUnavailable(noMajorityText, 0)
         case 'behind': throw serviceUnavailable(behindText)
-        case 'diskFull': throw serviceUnavailable(diskFullText, 0)
+        case 'diskFull': throw serviceUnavailable(disksIn(error) ?? diskFullText, 0)
         case 'overloaded': throw tooManyRequests()
-        case 'maybe': throw requestTimeout('the write was not confirmed in time and may still be applied')
+        case 'maybe': throw requestTimeout(disksIn(error) ?? 'the write was not confirmed in time and may still be applied')
         case 'removed': throw serviceUnavailable('this peer was removed from the cluster; ask another')
         case 'stopped': throw serviceUnavailable('this peer is stopping; ask another')
         case undefined: throw error
@@ -259,6 +259,13 @@ export function agreementReason(error: unknown): NoAgreement | undefined {
   const { details } = error
   const reason = typeof details === 'object' && details !== null && 'reason' in details ? details.reason : undefined
   return (['noMajority', 'behind', 'overloaded', 'diskFull', 'maybe', 'stopped', 'removed'] as const).find((candidate) => candidate === reason)
+}
+
+/** What the same error says of full disks. */
+function disksIn(error: unknown): string | undefined {
+  const details: unknown = error instanceof ShoalError ? error.details : undefined
+  const disks = typeof details === 'object' && details !== null && 'disks' in details ? details.disks : undefined
+  return typeof disks === 'string' ? disks : undefined
 }
 
 function deepFreeze<T extends Json>(value: T): T {

@@ -13,9 +13,10 @@ const agreementText: { readonly [reason in NoAgreement]: string } = {
   removed: 'this peer was removed from the cluster; to come back it has to leave (`shoal leave`, which keeps its volumes), and to join again',
 }
 
-export const noAgreement = defineError<{ readonly reason: NoAgreement }>({
+/** `disks` says more than the reason, where full disks are its cause. */
+export const noAgreement = defineError<{ readonly reason: NoAgreement; readonly disks?: string | undefined }>({
   code: 'SHOAL_NO_AGREEMENT',
-  message: ({ reason }) => agreementText[reason],
+  message: ({ reason, disks }) => disks ?? agreementText[reason],
   remedy: 'See `shoal status` for the peers that are missing or whose disk is full. Reads, logs and running Pods go on; write again when a majority is back, or through another peer.',
 })
 

@@ -377,6 +377,9 @@ export const renewWithinMs = 10_000
  */
 export const highestLevel = 8
 
+/** From this level on peers tell each other of full disks. */
+export const fullDiskLevel = 8
+
 /** From this level on every peer serves all kinds of Gateway API 1.6; earlier builds would send in plain text what a BackendTLSPolicy wants encrypted. */
 export const gatewayKindsLevel = 6
 

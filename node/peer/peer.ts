@@ -168,7 +168,7 @@ export class Peer implements Startable {
       logger, refusals, peers: () => this.#peers, send: (order, transfer) => this.#link?.send(order, transfer), desk, snapshots: this.#snapshots, intake: this.#intake,
       questions: [
         (from, frame) => this.#guestDesk?.answer(from, frame) ?? this.#guest?.answer(frame), (_from, frame) => this.comparison.answer(frame), (_from, frame) => this.takeover.answer(frame),
-        (from, frame) => this.signing.answer(from, frame), (from, frame) => deps.machine?.asked(from, frame), (from, frame) => this.#follower?.asked?.(from, frame),
+        (from, frame) => this.signing.answer(from, frame), (from, frame) => deps.machine?.asked(from, frame), (from, frame) => this.agreed.toldOfDisk(from, frame) ?? this.#follower?.asked?.(from, frame),
       ],
       otherwise: (from, frame) => this.survivors.answer(from, frame),
     })

@@ -86,6 +86,8 @@ export type Order =
     }
   /** What found no room on the board. */
   | { readonly kind: 'beat'; readonly reports: readonly WorkReport[] }
+  /** Others are to lead and to hold the works, or need not any more. */
+  | { readonly kind: 'standAside'; readonly standsAside: boolean }
   /** The daemon runs whole, and its main thread beats without a pause. */
   | { readonly kind: 'loaded' }
   /** Asks whether this peer leads and the leases of these peers are over for so long that others may replace what they ran. */

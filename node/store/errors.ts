@@ -65,6 +65,13 @@ export const diskFull = defineError<{ readonly directory: string }>({
   remedy: 'Free space on that disk; the peer takes part in writes again once there is some.',
 })
 
+/** Room for a full disk could not be set aside. */
+export const reserveNotMade = defineError<{ readonly file: string; readonly found: string }>({
+  code: 'SHOAL_RESERVE_NOT_MADE',
+  message: (d) => `no room could be set aside in ${d.file}: ${d.found === '' ? 'the disk has not given it' : d.found}`,
+  remedy: 'Free space on that disk, and see that the program `fallocate` (util-linux) is there; the daemon tries again by itself.',
+})
+
 /** A write or sync of the log failed. Fatal: what a later sync says of the same pages cannot be believed. */
 export const logFailed = defineError<{ readonly directory: string; readonly found: string }>({
   code: 'SHOAL_LOG_FAILED',

@@ -65,6 +65,28 @@ export const recoveredPartBytes = 512 * 1024
 /** A segment file of the log; made at once in full, so that a full disk shows when a segment begins and not inside it. */
 export const logSegmentBytes = 16 * 1024 * 1024
 
+/**
+ * With less than `below` free the disk under the store counts as full: the log could not begin another segment. It does so `until` it
+ * has more than the spares of the reserve would give it.
+ */
+export const fullDisk = { below: { bytes: logSegmentBytes, inodes: 16 }, until: { bytes: 2.5 * logSegmentBytes, inodes: 64 } } as const
+
+/** What one spare of the reserve holds: enough for the files that a start makes. */
+export const spareInodes = 20
+
+/** Before a write the disk is measured again if that is longer ago. */
+export const diskLookMs = 100
+
+/** Without writes it is measured this often, and a peer whose disk is full says so to the others again. */
+export const diskNewsMs = 5_000
+
+/** How often the reserve is made whole, if there is room. */
+export const reserveRetryMs = 60_000
+
+/** While disks are full, an object may grow by this much with one write, as a Pod does by its status. One beyond `smallObjectBytes` may only shrink. */
+export const smallGrowthBytes = 8 * 1024
+export const smallObjectBytes = 128 * 1024
+
 /** The hash of the state is remembered at every so many entries, so that peers can compare theirs at the same index. */
 export const checkpointEntries = 64
 

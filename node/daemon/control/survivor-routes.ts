@@ -21,11 +21,12 @@ type Located = Pick<Location, 'examine' | 'paths'>
 type Complete = (report: DoctorReport) => Promise<DoctorReport>
 
 /** The routes of `shoal doctor`, of the paths between machines, and of taking a newer incarnation: every machine has them. */
-export function doctorRoutes({ survivors }: Pick<Peer, 'survivors'>, network: ExamineNetwork = () => Promise.resolve([]), location?: Located, complete?: Complete): ControlRoutes {
+export function doctorRoutes({ survivors, agreed }: Pick<Peer, 'survivors' | 'agreed'>, network: ExamineNetwork = () => Promise.resolve([]), location?: Located, complete?: Complete): ControlRoutes {
   return {
     'GET /doctor': async (): Promise<DoctorReport> => {
       const [{ findings, views }, more, below] = await Promise.all([survivors.examine(), network(), location?.examine()])
-      const own = { ...below, findings: [...below?.findings ?? [], ...findings, ...more], views }
+      const disks = agreed.disks.troubles().map((text) => ({ level: 'broken', text }) as const)
+      const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more], views }
       const report = await complete?.(own) ?? own
       return { ...report, findings: report.findings.toSorted((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')) }
     },
@@ -38,7 +39,7 @@ export function doctorRoutes({ survivors }: Pick<Peer, 'survivors'>, network: Ex
 }
 
 /** The same with those of `shoal recover`. */
-export function survivorRoutes(peer: Pick<Peer, 'survivors' | 'keys'>, clock: Clock, network?: ExamineNetwork, location?: Located, complete?: Complete): ControlRoutes {
+export function survivorRoutes(peer: Pick<Peer, 'survivors' | 'keys' | 'agreed'>, clock: Clock, network?: ExamineNetwork, location?: Located, complete?: Complete): ControlRoutes {
   const { survivors, keys } = peer
   return {
     ...doctorRoutes(peer, network, location, complete),

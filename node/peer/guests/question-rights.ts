@@ -28,6 +28,7 @@ const questions: { readonly [what: string]: Row } = {
   administrator: signed, 'front-proxy': signed, user: signed, token: signed,
   state: notGuests,
   recover: notGuests,
+  'full-disk': notGuests,
   // How a machine's end of the tunnel stands, and whether it could have one.
   paths: forGuests,
   'tunnel-offer': fullPeers,

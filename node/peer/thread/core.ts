@@ -416,6 +416,8 @@ export class Core {
         return this.#applied(running, order)
       case 'beat':
         return running.driver.beat(true, order.reports)
+      case 'standAside':
+        return running.driver.standAside(order.standsAside)
       case 'loaded':
         return this.#pulse.loaded()
       case 'leaseOver': {

@@ -59,6 +59,8 @@ export class Driver {
   /** Turns that must end before everything is read that had come by the last tick. */
   #unreadTurns = 0
   #broken = false
+  #isFull = false
+  #standsAside = false
   /** Sequence of the newest save handed to the log, and of the newest that is synced. */
   #savedTo = 0
   #savingTo = 0
@@ -171,6 +173,13 @@ export class Driver {
     this.#pumpSoon()
   }
 
+  /** While it does, others lead and hold the works if they can, as for a peer whose log has no room. It votes and has its lease as before. */
+  standAside(standsAside: boolean): void {
+    this.#standsAside = standsAside
+    this.#deps.engine.room(this.#isFull || standsAside)
+    this.tick()
+  }
+
   leaseOver(peer: PeerId): boolean {
     return this.#deps.engine.leaseOver(peer)
   }
@@ -226,7 +235,8 @@ export class Driver {
 
   /** A peer that cannot write holds no work and leads nobody (P7); the main thread refuses writes meanwhile. */
   #room(full: boolean): void {
-    this.#deps.engine.room(full)
+    this.#isFull = full
+    this.#deps.engine.room(full || this.#standsAside)
     this.#deps.report({ kind: 'disk', full })
     this.pump()
   }

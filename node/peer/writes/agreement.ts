@@ -15,6 +15,7 @@ import type { StateStore } from '../../store/types.ts'
 import { noAgreement } from '../errors.ts'
 import { majorityWaitMs } from '../limits.ts'
 import { diskFullGauge, proposalSeconds, quorumGauge } from '../metrics.ts'
+import { FullDisks } from './full-disks.ts'
 import { Proposals, type ProposalCounter } from './proposals.ts'
 import { systemPrefix } from '../records.ts'
 import type { Order } from '../types.ts'
@@ -32,7 +33,16 @@ export interface AgreementDeps {
   readonly send: (order: Order, transfer?: readonly Uint8Array[]) => void
 }
 
+/** Who measures the disk under the store, and keeps its reserve. */
+export interface DiskWatcher {
+  /** A write is about to be judged. */
+  look(): void
+  /** Something could not be written for lack of room. */
+  ranOut(): void
+}
+
 export class Agreement implements AgreedState<Transaction, TransactionResult> {
+  readonly disks: FullDisks
   readonly #deps: AgreementDeps
   readonly #self: PeerId
   readonly #proposals: Proposals
@@ -45,6 +55,9 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
   #stopped = false
   #removed = false
   #diskFull = false
+  #watcher: DiskWatcher | undefined
+  /** Why others are to lead and to hold the works. */
+  readonly #asideFor = new Set<'disk' | 'shutdown'>()
   /** Committed entries that the state cannot take yet. */
   #held: Entry[] = []
 
@@ -52,17 +65,20 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
     this.#deps = deps
     this.#self = self
     this.#proposals = new Proposals(deps.clock)
+    this.disks = new FullDisks({ ...deps, status: () => this.#status }, self)
   }
 
   async commit(transaction: Transaction, timeoutMs: number, signal?: AbortSignal): Promise<TransactionResult> {
     const startedMs = this.#deps.clock.bootMs()
+    this.#watcher?.look()
     // What is proposed now would be applied here only once there is room: the refusal is certain, a wait would not be.
-    if (this.#diskFull) throw noAgreement.make({ reason: 'diskFull' })
+    const disks = this.disks.refusal(transaction.writes)
+    if (disks !== undefined || this.#diskFull) throw noAgreement.make({ reason: 'diskFull', disks })
     await this.#majority(Math.min(timeoutMs, majorityWaitMs), signal)
     if (this.#proposals.isFull) throw noAgreement.make({ reason: 'overloaded' })
     const leftMs = Math.max(1, timeoutMs - (this.#deps.clock.bootMs() - startedMs))
     const command = encodeTransaction(transaction)
-    const counter = this.#deps.counter.next()
+    const counter = this.#nextCounter()
     const outcome = this.#proposals.wait(counter, leftMs, signal)
     this.#deps.send({ kind: 'propose', counter, command }, [command])
     const recorder = this.#deps.metrics.histogram(proposalSeconds)
@@ -86,7 +102,7 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
     try {
       const index = await Promise.race([this.#gather(), limit.promise])
       if (this.#deps.store.appliedIndex() < index) {
-        if (this.#diskFull) throw noAgreement.make({ reason: 'diskFull' })
+        if (this.#diskFull) throw noAgreement.make({ reason: 'diskFull', disks: this.disks.refusal([]) })
         const leftMs = Math.max(1, timeoutMs - (this.#deps.clock.bootMs() - startedMs))
         await this.#deps.store.waitForIndex(index, leftMs, signal)
       }
@@ -118,6 +134,44 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
   roomChanged(full: boolean): void {
     this.#diskFull = full
     this.#deps.metrics.gauge(diskFullGauge).set({}, full ? 1 : 0)
+    if (!full) return this.#watcher?.look()
+    this.#watcher?.ranOut()
+    this.#stopWaitingForRoom()
+  }
+
+  /** Takes another peer's word of its disk; undefined when the frame is about something else. */
+  toldOfDisk(from: PeerId, frame: Uint8Array): Uint8Array | undefined {
+    const answer = this.disks.answer(from, frame)
+    if (answer !== undefined) this.#stopWaitingForRoom()
+    return answer
+  }
+
+  /** Writes under way would wait until their time is over. */
+  #stopWaitingForRoom(): void {
+    const disks = this.disks.blocking()
+    if (disks !== undefined) this.#proposals.stop(`${disks}: the write may still be applied once there is room`)
+  }
+
+  /** Numbers are reserved in a file. */
+  #nextCounter(): number {
+    try {
+      return this.#deps.counter.next()
+    } catch (error) {
+      if (!noAgreement.is(error) || this.#watcher === undefined) throw error
+      this.#watcher.ranOut()
+      return this.#deps.counter.next()
+    }
+  }
+
+  watchDisk(watcher: DiskWatcher | undefined): void {
+    this.#watcher = watcher
+  }
+
+  /** While there is a reason, other peers lead and hold the works, if any can. */
+  standAside(reason: 'disk' | 'shutdown', holds: boolean): void {
+    if (this.#asideFor.has(reason) === holds) return
+    this.#asideFor[holds ? 'add' : 'delete'](reason)
+    this.#deps.send({ kind: 'standAside', standsAside: this.#asideFor.size > 0 })
   }
 
   get diskFull(): boolean {

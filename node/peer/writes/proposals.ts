@@ -53,7 +53,7 @@ export class ProposalCounter {
 
 interface Pending {
   resolve(result: TransactionResult): void
-  reject(reason: NoAgreement, cause?: unknown): void
+  reject(reason: NoAgreement, cause?: unknown, disks?: string): void
 }
 
 /** The table of writes that wait for their result. */
@@ -82,7 +82,7 @@ export class Proposals {
         signal?.removeEventListener('abort', aborted)
         this.#pending.delete(counter)
       }
-      const refuse = (reason: NoAgreement, cause?: unknown): void => { end(); reject(noAgreement.make({ reason }, cause)) }
+      const refuse = (reason: NoAgreement, cause?: unknown, disks?: string): void => { end(); reject(noAgreement.make(disks === undefined ? { reason } : { reason, disks }, cause)) }
       const aborted = (): void => refuse('maybe', signal?.reason)
       const timer = this.#clock.after(timeoutMs, () => refuse('maybe'))
       signal?.addEventListener('abort', aborted, { once: true })
@@ -109,8 +109,8 @@ export class Proposals {
     this.#pending.get(counter)?.reject(reason)
   }
 
-  /** Ends all waits. What was proposed may still happen. */
-  stop(): void {
-    for (const pending of [...this.#pending.values()]) pending.reject('maybe')
+  /** Ends all waits. What was proposed may still happen. `disks` says which full disks it waits for. */
+  stop(disks?: string): void {
+    for (const pending of [...this.#pending.values()]) pending.reject('maybe', undefined, disks)
   }
 }

@@ -11,6 +11,9 @@ import type { FileCalls } from './file-calls.ts'
 export const syncMarkName = 'synced'
 export const problemName = 'problem'
 
+/** Files with the room of a segment, for a full disk (../reserve.ts). */
+export const reserveSegmentNames = ['reserve-segment-1', 'reserve-segment-2'] as const
+
 const suffix = '.segment'
 
 /** What a segment is called until it is whole. */
@@ -53,6 +56,7 @@ const pieces = 16
 /** The file that becomes the next segment, as far as it is there. */
 export class SegmentAhead {
   readonly #calls: FileCalls
+  readonly #directory: string
   readonly #path: string
   readonly #sizeBytes: number
   #file: number | undefined
@@ -62,6 +66,7 @@ export class SegmentAhead {
 
   constructor(calls: FileCalls, directory: string, sizeBytes: number) {
     this.#calls = calls
+    this.#directory = directory
     this.#path = join(directory, makingName)
     this.#sizeBytes = sizeBytes
   }
@@ -92,6 +97,17 @@ export class SegmentAhead {
     return taken
   }
 
+  /** Goes on with a file of the reserve; false if none is left. */
+  useReserve(): boolean {
+    const names = this.#calls.list(this.#directory)
+    const name = reserveSegmentNames.findLast((each) => names.includes(each))
+    if (name === undefined) return false
+    this.drop()
+    this.#calls.rename(join(this.#directory, name), this.#path)
+    this.#file = this.#calls.open(this.#path, 'r+')
+    return true
+  }
+
   /** Removes what is there. */
   drop(): void {
     if (this.#file === undefined) return
@@ -106,8 +122,17 @@ function fill(calls: FileCalls, file: number, from: number, to: number): void {
   for (let at = from; at < to; at += zeros.length) writeAll(calls, file, zeros.subarray(0, Math.min(zeros.length, to - at)), at)
 }
 
-/** Makes a segment of what is there ahead. When a call fails, nothing of it is left under its name. */
+/** Makes a segment of what is there ahead, or on a full disk of the reserve. When a call fails, nothing of it is left under its name. */
 export function makeSegment(calls: FileCalls, directory: string, segment: NewSegment, ahead: SegmentAhead): OpenSegment {
+  try {
+    return finishSegment(calls, directory, segment, ahead)
+  } catch (error) {
+    if (failureCode(error) !== 'ENOSPC' || !ahead.useReserve()) throw error
+    return finishSegment(calls, directory, segment, ahead)
+  }
+}
+
+function finishSegment(calls: FileCalls, directory: string, segment: NewSegment, ahead: SegmentAhead): OpenSegment {
   const position = recordBytes(segment.payload.length)
   const sizeBytes = Math.max(segment.sizeBytes, position)
   const first = Buffer.alloc(position)
