@@ -18,6 +18,7 @@ import type { Change } from '../client/object-cache.ts'
 import { nodes, pods } from '../client/resource-types.ts'
 import { fencedPods } from '../objects/pods/fence.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
+import { isNodeReady } from '../objects/pods/shutdown.ts'
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
 import { ifMissing } from '../platform/failures.ts'
 import { CpuWeights } from './cpu-weights.ts'
@@ -75,8 +76,6 @@ import { Volumes } from './volumes/volumes.ts'
 export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubelet {
   return new NodeKubelet(deps, options)
 }
-
-const isNodeReady = (node: Node): boolean => node.status?.conditions?.find((condition) => condition.type === 'Ready')?.status === 'True'
 
 const retryMs = 1_000
 
@@ -288,6 +287,10 @@ class NodeKubelet implements Kubelet {
       this.#count()
     })
   }
+
+  readonly pods = (): readonly PodWorker[] | undefined => (this.#pods.hasSynced() ? [...this.#workers.values()] : undefined)
+
+  readonly reportNode = (): void => this.#agent.hurry()
 
   renewCertificates(certificates: ServerCertificates): void {
     // With the authority the cluster replaces the key of tokens.

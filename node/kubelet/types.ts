@@ -8,6 +8,8 @@ import type { Transport } from '../client/types.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { Readable } from 'node:stream'
 import type { ImageSources, ImageStore } from './images/types.ts'
+import type { StoppablePod } from './pod/shutdown.ts'
+import type { NodeStatus } from '../objects/generated/core-v1.ts'
 import type { Runtime } from './runtime/types.ts'
 import type { MachineRefusal, ServeCopies } from './server/access.ts'
 import type { VolumeInstants } from './volumes/instant/types.ts'
@@ -54,6 +56,10 @@ export interface KubeletDeps {
   readonly networkReady: () => boolean
   /** Where the machine is now; asked whenever the Node's status is looked at. */
   readonly place?: () => NodePlace
+  /** Adds to the Node's status what only the daemon knows of the machine. */
+  readonly amendNode?: (status: NodeStatus, old: NodeStatus | undefined) => NodeStatus
+  /** While the machine shuts down, nothing starts. */
+  readonly isShuttingDown?: () => boolean
 }
 
 /** What of a Node may change when its machine moves. */
@@ -138,6 +144,10 @@ export interface Kubelet extends Startable {
   loadImage(archive: string | Readable): Promise<void>
   /** This peer belongs to the cluster no more: its Pods end, and nothing starts. Resolves when none is left. */
   dismiss(): Promise<void>
+  /** The Pods of this machine; undefined until they are known. */
+  pods(): readonly StoppablePod[] | undefined
+  /** What `amendNode` says has changed. */
+  reportNode(): void
   /** New certificates for new connections of the server. */
   renewCertificates(certificates: ServerCertificates): void
   /** The port that the server listens on. */

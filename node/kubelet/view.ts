@@ -33,6 +33,13 @@ export interface Eviction {
   readonly isDisruption: boolean
 }
 
+/** The machine shuts down, and it is this Pod's turn to stop. */
+export interface Shutdown {
+  readonly graceSeconds: number
+  /** It ends for good; otherwise it starts again after the boot. */
+  readonly isFinal: boolean
+}
+
 /** Why this node does not take a Pod that is bound to it: the reason in a word, and in a sentence. */
 export interface Refusal {
   readonly reason: string
@@ -88,6 +95,7 @@ export interface PodView {
   readonly nowMs: number
   readonly evicted?: Eviction | undefined
   readonly refused?: Refusal | undefined
+  readonly shutdown?: Shutdown | undefined
 }
 
 /** The spec of a Pod that the API has accepted: it always has one. */

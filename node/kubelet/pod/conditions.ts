@@ -1,8 +1,9 @@
 // The conditions that the kubelet owns on a Pod: PodReadyToStartContainers, Initialized, Ready, ContainersReady and
 // PodScheduled; those of a resize and of a restart of all containers; and DisruptionTarget on one that it evicts for the sake of
-// others. With Kubernetes' reasons and messages. Pure. Conditions of other types pass through untouched.
+// others or stops for a shutdown. With Kubernetes' reasons and messages. Pure. Conditions of other types pass through untouched.
 import { timestamp } from '../../base/clock.ts'
 import type { ContainerStatus, PodCondition } from '../../objects/generated/core-v1.ts'
+import { terminatedByShutdown } from '../../objects/pods/shutdown.ts'
 import type { PodPlan } from './plan.ts'
 import { mayRestartAll } from './restart-rules.ts'
 import { containersOf, readySandbox, specOf } from '../view.ts'
@@ -80,6 +81,18 @@ function restartingAll({ plan, phase }: ConditionInput): Verdict {
   return { type, holds: true, reason: 'RestartAllContainersStarted', message: 'container exited with restart policy rule' }
 }
 
+/** It stays when a new daemon no longer knows of the cause: as one of another writer. */
+function disruption({ view, plan }: ConditionInput): readonly Verdict[] {
+  const because = (message: string): readonly Verdict[] => [{ type: 'DisruptionTarget', holds: true, reason: 'TerminationByKubelet', message }]
+  if (view.evicted?.isDisruption === true) return because(view.evicted.message)
+  const isShutDown = view.shutdown !== undefined && (view.shutdown.isFinal || plan.end === undefined)
+  return isShutDown ? because(terminatedByShutdown.message) : []
+}
+
+/** What it said of a shutdown goes when the Pod runs again. */
+const isOutlived = ({ type, message }: PodCondition, plan: PodPlan): boolean =>
+  type === 'DisruptionTarget' && message === terminatedByShutdown.message && plan.end === undefined
+
 /** The Pod's conditions; transition times move only with the status. */
 export function podConditions(input: ConditionInput): readonly PodCondition[] {
   const { view } = input
@@ -92,8 +105,7 @@ export function podConditions(input: ConditionInput): readonly PodCondition[] {
     containers,
     ...(mayRestartAll(view.pod) ? [restartingAll(input)] : []),
     { type: 'PodScheduled', holds: true },
-    // It stays when a new daemon no longer knows of the eviction: as one of another writer.
-    ...(view.evicted?.isDisruption === true ? [{ type: 'DisruptionTarget', holds: true, reason: 'TerminationByKubelet', message: view.evicted.message }] : []),
+    ...disruption(input),
   ]
   const old = view.pod.status?.conditions ?? []
   const own = verdicts.map((verdict): PodCondition => {
@@ -110,5 +122,6 @@ export function podConditions(input: ConditionInput): readonly PodCondition[] {
       lastTransitionTime: before?.status === status ? before.lastTransitionTime : timestamp(view.nowMs),
     }
   })
-  return [...own, ...old.filter(({ type }) => !resizeTypes.includes(type) && !own.some((mine) => mine.type === type))]
+  const others = old.filter(({ type }) => !resizeTypes.includes(type) && !own.some((mine) => mine.type === type))
+  return [...own, ...others.filter((each) => !isOutlived(each, input.plan))]
 }

@@ -1,21 +1,19 @@
 // Ends the containers of a Pod: first the other peers' rules let go of it and it reads what was sent until then, then preStop hooks, the
 // stop signal, and a kill when the grace period is over (Kubernetes documentation, Termination of Pods). Sidecars end after the others.
 // The time for the rules lies inside the grace period. It writes nothing to the API.
-import { type Clock, delay } from '../../base/clock.ts'
+import { delay } from '../../base/clock.ts'
 import type { EventRecorder } from '../../client/event-recorder.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { pods } from '../../client/resource-types.ts'
 import type { Logger } from '../../base/logger.ts'
 import { isRuntimeNotFound } from '../errors.ts'
 import { endpointWithdrawMs, firstRulesMs, unreadLookMs } from '../limits.ts'
-import { runHook } from '../probes/handlers.ts'
-import type { Runtime, RuntimeContainerStatus } from '../runtime/types.ts'
+import { type HandlerDeps, runHook } from '../probes/handlers.ts'
+import type { RuntimeContainerStatus } from '../runtime/types.ts'
 import { containersOf, specOf } from '../view.ts'
 import type { NamedContainer, PodView } from '../view.ts'
 
-export interface EndingDeps {
-  readonly runtime: Runtime
-  readonly clock: Clock
+export interface EndingDeps extends HandlerDeps {
   readonly logger: Logger
   readonly recorder: EventRecorder
   /** Resolves once this peer's rules are those of this life of the daemon, or after `timeoutMs`. */

@@ -1,5 +1,6 @@
 // What to do next for one Pod: a function of its spec and of what the runtime has (Kubernetes documentation, Pod
 // Lifecycle; KEP-753 for sidecars). It decides and does nothing; the worker carries its actions out in order and asks again.
+import { terminatedByShutdown } from '../../objects/pods/shutdown.ts'
 import { evictionGraceSeconds } from '../limits.ts'
 import { ranLong, restartDelayMs } from '../back-off.ts'
 import { containersOf, newestContainer, nothingRuns, readySandbox, specOf } from '../view.ts'
@@ -63,9 +64,10 @@ class Planner {
 
   plan(): PodPlan {
     const evicted = this.#evicted()
-    const end = this.#refused() ?? evicted ?? this.#ended() ?? this.#deadline() ?? this.#finalEnd()
+    const end = this.#refused() ?? evicted ?? this.#terminated() ?? this.#ended() ?? this.#deadline() ?? this.#finalEnd()
     if (end !== undefined) {
-      this.#stopEverything(evicted === undefined ? specOf(this.#view.pod).terminationGracePeriodSeconds : evictionGraceSeconds)
+      const ownSeconds = this.#view.shutdown?.graceSeconds ?? specOf(this.#view.pod).terminationGracePeriodSeconds
+      this.#actions.push(...stopEverything(this.#view, evicted === undefined ? ownSeconds : evictionGraceSeconds))
       return this.#result(end)
     }
     const sandbox = readySandbox(this.#view)
@@ -115,6 +117,13 @@ class Planner {
     return message === undefined ? undefined : { phase: 'Failed', reason: evictedReason, message }
   }
 
+  #terminated(): PodEnd | undefined {
+    const { shutdown, pod } = this.#view
+    // After the boot only the status still says it.
+    const isTerminated = shutdown?.isFinal === true || pod.status?.reason === terminatedByShutdown.reason
+    return isTerminated ? { phase: 'Failed', ...terminatedByShutdown } : undefined
+  }
+
   #deadline(): PodEnd | undefined {
     const seconds = specOf(this.#view.pod).activeDeadlineSeconds
     const started = this.#view.pod.status?.startTime
@@ -152,11 +161,6 @@ class Planner {
 
   #startsAgain(target: NamedContainer, ended: RuntimeContainerStatus): boolean {
     return this.#view.restarts.has(ended.id) || restartsAfter(this.#view.pod, target, ended.exitCode)
-  }
-
-  #stopEverything(graceSeconds: number | undefined): void {
-    if (nothingRuns(this.#view) && this.#view.sandboxes.every((each) => !each.ready)) return
-    this.#actions.push({ kind: 'endPod', graceSeconds })
   }
 
   #replaceSandbox(): void {
@@ -251,6 +255,11 @@ class Planner {
   }
 }
 
+function stopEverything(view: PodView, graceSeconds: number | undefined): readonly PodAction[] {
+  const isStopped = nothingRuns(view) && view.sandboxes.every((each) => !each.ready)
+  return isStopped ? [] : [{ kind: 'endPod', graceSeconds }]
+}
+
 const delayOf = (view: PodView, name: string): number => restartDelayMs(view.crashes.get(name) ?? 0, view.longestBackOffMs)
 
 function crashLoop(view: PodView, name: string): Waiting {
@@ -261,13 +270,14 @@ function crashLoop(view: PodView, name: string): Waiting {
   return { reason: 'CrashLoopBackOff', message: `back-off ${text} restarting failed container=${name} pod=${podName}_${namespace}(${uid})` }
 }
 
-/** The plan of a Pod of which nothing may start now; whatever has come to its end keeps it. */
+/** The plan of a Pod of which nothing may start now; whatever has come to its end keeps it. What runs stops only for a shutdown. */
 export function heldPlan(view: PodView, why: Waiting): PodPlan {
   const plan = planPod(view)
   if (plan.end !== undefined) return plan
   const names = containersOf(view.pod).filter(({ kind }) => kind !== 'ephemeral').map(({ container }) => container.name)
   const initialized = plan.initialized || view.pod.status?.phase === 'Running'
-  return { actions: [], waiting: new Map(names.map((name) => [name, why])), wakeAtMs: plan.wakeAtMs, end: undefined, initialized }
+  const actions = view.shutdown === undefined ? [] : stopEverything(view, view.shutdown.graceSeconds)
+  return { actions, waiting: new Map(names.map((name) => [name, why])), wakeAtMs: plan.wakeAtMs, end: undefined, initialized }
 }
 
 /** The next actions for a Pod that is wanted. Ending a Pod that was deleted is the worker's own path. */

@@ -6,7 +6,6 @@ import type { EventRecorder } from '../../client/event-recorder.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { pods } from '../../client/resource-types.ts'
 import type { Transport } from '../../client/types.ts'
-import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
 import type { Container, Pod, Secret } from '../../objects/generated/core-v1.ts'
@@ -20,9 +19,9 @@ import { ifMissing } from '../../platform/failures.ts'
 import { removeLog } from '../logs/rotation.ts'
 import { readPodObjects, readRuntimeHandler, readServices } from '../objects-reader.ts'
 import type { PodObjects } from '../objects-reader.ts'
-import { runHook } from '../probes/handlers.ts'
+import { type HandlerDeps, runHook } from '../probes/handlers.ts'
 import type { PodCgroups } from '../pod-cgroups.ts'
-import type { ContainerConfig, IdMapping, Runtime, RuntimeMount, RuntimeContainerStatus, SandboxConfig } from '../runtime/types.ts'
+import type { ContainerConfig, IdMapping, RuntimeMount, RuntimeContainerStatus, SandboxConfig } from '../runtime/types.ts'
 import type { UserRanges } from '../user-ranges.ts'
 import { readEnvFiles } from '../volumes/env-files.ts'
 import type { Volumes } from '../volumes/volumes.ts'
@@ -57,8 +56,7 @@ export interface MachineContext {
   readonly cgroups: CgroupAbilities | undefined
 }
 
-export interface StarterDeps {
-  readonly runtime: Runtime
+export interface StarterDeps extends HandlerDeps {
   readonly images: Images
   readonly volumes: Volumes
   readonly devices: Pick<Devices, 'fit'>
@@ -66,7 +64,6 @@ export interface StarterDeps {
   readonly userRanges: Pick<UserRanges, 'of'>
   readonly transport: Transport
   readonly recorder: EventRecorder
-  readonly clock: Clock
   readonly machine: () => MachineContext
   /** Credentials for registries that belong to this machine; a Pod's own are tried first. */
   readonly nodeCredentials: () => Promise<readonly Secret[]>

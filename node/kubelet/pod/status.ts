@@ -80,7 +80,7 @@ function statusOf(view: PodView, context: StatusContext, target: NamedContainer,
   const last = state.terminated === undefined ? previous[0] : previous[1]
   const health = newest === undefined ? undefined : view.health.get(newest.id)
   const running = state.running !== undefined
-  const ready = target.kind === 'init' ? state.terminated?.exitCode === 0 : running && (health?.ready ?? false)
+  const ready = target.kind === 'init' ? state.terminated?.exitCode === 0 : running && view.shutdown === undefined && (health?.ready ?? false)
   const lastState = last === undefined ? old?.lastState ?? {} : { terminated: terminatedState(last, context.messages.get(last.id)) }
   const mounts = mountStatuses(container, newest?.annotations ?? {})
   return {

@@ -13,8 +13,7 @@ import { isEqual } from '../../objects/access.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal, podCondition } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
-import { failureCode } from '../../platform/failures.ts'
-import { nodeUnable, runtimeError, volumeFailed } from '../errors.ts'
+import { volumeFailed } from '../errors.ts'
 import { resyncMs, syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
 import { evictions } from '../metrics.ts'
 import { oneByOne } from '../one-by-one.ts'
@@ -27,7 +26,7 @@ import type { Volumes } from '../volumes/volumes.ts'
 import type { Devices } from '../devices/devices.ts'
 import { backOffMs } from '../back-off.ts'
 import type { Admitter } from './admitter.ts'
-import { Attempts, sandboxStep } from './attempts.ts'
+import { Attempts } from './attempts.ts'
 import { Crashes } from './crashes.ts'
 import { Ending, endOf, withoutNetwork } from './ending.ts'
 import type { EndingDeps } from './ending.ts'
@@ -36,15 +35,17 @@ import { passedOver } from './passed-over.ts'
 import { evictedReason, heldPlan, planPod } from './plan.ts'
 import type { PodAction, PodPlan } from './plan.ts'
 import { Remains, type RemainsDeps } from './remains.ts'
+import { type SandboxDeps, startSandbox } from './sandbox-start.ts'
+import { shutdownOf, shuttingDown, type StoppablePod } from './shutdown.ts'
 import type { Starter } from './starter.ts'
 import { StatusWriter } from './status-writer.ts'
 import { podStatus } from './status.ts'
 import { terminationMessage } from './termination-message.ts'
 import { PodTimes } from './times.ts'
-import { identityOf, newestContainer, readySandbox, runtimeSummary, specOf } from '../view.ts'
-import type { Eviction, PodView, Refusal } from '../view.ts'
+import { identityOf, newestContainer, nothingRuns, readySandbox, runtimeSummary, specOf } from '../view.ts'
+import type { Eviction, PodView, Refusal, Shutdown } from '../view.ts'
 
-export interface WorkerDeps extends EndingDeps, Omit<ResizerDeps, keyof EndingDeps | 'restart' | 'onResized'>, Pick<RemainsDeps, 'userRanges'> {
+export interface WorkerDeps extends EndingDeps, Omit<ResizerDeps, keyof EndingDeps | 'restart' | 'onResized'>, Pick<RemainsDeps, 'userRanges'>, Pick<SandboxDeps, 'startSlot' | 'networkReady'> {
   readonly client: Client
   readonly clock: Clock
   readonly logger: Logger
@@ -54,12 +55,10 @@ export interface WorkerDeps extends EndingDeps, Omit<ResizerDeps, keyof EndingDe
   readonly devices: Pick<Devices, 'free' | 'prepare' | 'release' | 'reported'>
   readonly admitter: Pick<Admitter, 'decide' | 'overrule'>
   readonly hostAddresses: () => readonly string[]
-  /** Bounds how many sandboxes are made at the same time. With addresses, the sandbox gets them if they are free. */
-  readonly startSlot: <T>(run: () => Promise<T>, addresses: readonly string[]) => Promise<T>
   /** Keeps what must be unique from starting without leave. */
   readonly guard: Pick<UniqueGuard, 'held' | 'claim'>
-  /** Whether the Pod network is there; Pods in the host's network do not wait for it. */
-  readonly networkReady: () => boolean
+  /** While it is, nothing starts. */
+  readonly isShuttingDown?: () => boolean
   readonly longestBackOffMs: number
   /** The Pod has ended and nothing of it is left. */
   readonly onGone: (podUid: string) => void
@@ -67,7 +66,7 @@ export interface WorkerDeps extends EndingDeps, Omit<ResizerDeps, keyof EndingDe
 
 const defaultGraceSeconds = 30
 
-export class PodWorker {
+export class PodWorker implements StoppablePod {
   readonly #deps: WorkerDeps
   readonly #observer: Observer
   readonly #prober: Prober
@@ -99,7 +98,10 @@ export class PodWorker {
   /** What it wrote is gone, because it has ended. */
   #isFreed = false
   /** Given when nothing of the Pod is to start any more. */
-  readonly #noStarts = new AbortController()
+  #noStarts = new AbortController()
+  #shutdown: Shutdown | undefined
+  /** It serves on though it is deleted. */
+  #lingers = false
 
   constructor(deps: WorkerDeps, pod: Pod) {
     this.#deps = deps
@@ -189,6 +191,32 @@ export class PodWorker {
     this.wake()
   }
 
+  linger(): void {
+    this.#lingers = true
+  }
+
+  shutDown(mostSeconds: number): void {
+    const graceSeconds = Math.min(mostSeconds, specOf(this.#pod).terminationGracePeriodSeconds ?? defaultGraceSeconds)
+    this.#shutdown ??= shutdownOf(this.#pod, this.#reported, graceSeconds)
+    this.#lingers = false
+    this.#ending?.shorten(mostSeconds)
+    this.#noStarts.abort()
+    this.wake()
+  }
+
+  get isDown(): boolean {
+    return this.#stopped || (this.#running === undefined && this.#view !== undefined && nothingRuns(this.#view))
+  }
+
+  resume(): void {
+    this.#lingers = false
+    if (this.#shutdown?.isFinal === false) {
+      this.#shutdown = undefined
+      this.#noStarts = new AbortController()
+    }
+    this.retryNow()
+  }
+
   /** Ends the Pod as one that this node does not take. */
   refuse(refusal: Refusal): void {
     this.#deps.admitter.overrule(this.#pod, refusal)
@@ -250,10 +278,11 @@ export class PodWorker {
   async #pass(): Promise<void> {
     this.#planned = undefined
     this.#attempts.beginPass()
-    const held = await this.#deps.guard.held(this.#pod)
+    const unleased = await this.#deps.guard.held(this.#pod)
+    const held = this.#deps.isShuttingDown?.() === true ? shuttingDown : unleased
     if (this.#gone || this.#pod.metadata.deletionTimestamp !== undefined) {
       this.#busy = true
-      await this.#end()
+      if (this.#gone || !this.#lingers) await this.#end()
       return
     }
     const found = await this.#look()
@@ -298,7 +327,7 @@ export class PodWorker {
     this.#prober.follow(probedContainers(this.#pod, observed.containers, observed.sandboxes[0]?.id))
     this.#view = {
       pod: this.#pod, ...observed,
-      evicted: this.#evicted, health: this.#prober.health(), waiting: this.#attempts.waiting, restarts: this.#restarts, nowMs: this.#deps.clock.wallMs(),
+      evicted: this.#evicted, shutdown: this.#shutdown, health: this.#prober.health(), waiting: this.#attempts.waiting, restarts: this.#restarts, nowMs: this.#deps.clock.wallMs(),
       crashes: this.#crashes.count(observed.containers), longestBackOffMs: this.#deps.longestBackOffMs,
     }
     return this.#view
@@ -325,6 +354,7 @@ export class PodWorker {
     let acted = false
     for (const action of plan.actions) {
       if (this.#stopped || this.#gone || this.#pod.metadata.deletionTimestamp !== undefined) return true
+      if (view.shutdown !== this.#shutdown) return true
       acted = await this.#actOne(view, plan, action) || acted
     }
     for (const [name, waiting] of plan.waiting) {
@@ -381,36 +411,9 @@ export class PodWorker {
   }
 
   async #createSandbox(view: PodView, plan: PodPlan, attempt: number): Promise<boolean> {
-    if (specOf(this.#pod).hostNetwork !== true && !this.#deps.networkReady()) {
-      const message = 'network is not ready: the Pod network of this peer is not set up yet'
-      const isNew = this.#attempts.postponed(sandboxStep, { reason: 'ContainerCreating', message }, this.#deps.clock.bootMs() + syncBackOffFirstMs)
-      if (isNew) this.#deps.recorder.event(referenceTo(pods, this.#pod), 'Warning', 'NetworkNotReady', message)
-      this.#report(view, plan)
-      return false
-    }
-    if (this.#attempts.isHeldBack(sandboxStep)) return false
-    const unprepared = await this.#deps.devices.prepare(this.#pod, this.#noStarts.signal)
-    if (unprepared !== undefined) {
-      this.#attempts.failed(sandboxStep, { reason: 'ContainerCreating', message: unprepared }, undefined)
-      this.#report(view, plan)
-      return false
-    }
-    try {
-      // A machine that starts while it is cut off cannot tell the others new addresses: its Pods keep those that are known.
-      const known = specOf(this.#pod).hostNetwork === true ? [] : this.#pod.status?.podIPs?.map(({ ip }) => ip) ?? []
-      await this.#deps.startSlot(() => this.#deps.starter.createSandbox(this.#pod, attempt), known)
-      this.#attempts.succeeded(sandboxStep)
-      return true
-    } catch (error) {
-      // Folders may fail as well: on a full disk, or for a Pod whose name is too long for one.
-      const reason = runtimeError.is(error) || nodeUnable.is(error) ? error.details.reason : failureCode(error)
-      if (reason === undefined) throw error
-      const message = `Failed to create pod sandbox: ${reason}`
-      this.#deps.recorder.event(referenceTo(pods, this.#pod), 'Warning', 'FailedCreatePodSandBox', message)
-      this.#attempts.failed(sandboxStep, { reason: 'ContainerCreating', message }, undefined)
-      this.#report(view, plan)
-      return false
-    }
+    const outcome = await startSandbox(this.#deps, this.#attempts, this.#pod, attempt, this.#noStarts.signal)
+    if (outcome === 'failed') this.#report(view, plan)
+    return outcome === 'made'
   }
 
   async #startContainer(view: PodView, action: Extract<PodAction, { readonly kind: 'startContainer' }>): Promise<boolean> {
@@ -447,7 +450,7 @@ export class PodWorker {
 
   /** The Pod was deleted: end it, report, and take its object away. */
   async #end(): Promise<void> {
-    const grace = this.#pod.metadata.deletionGracePeriodSeconds ?? 0
+    const grace = Math.min(this.#pod.metadata.deletionGracePeriodSeconds ?? 0, this.#shutdown?.graceSeconds ?? Infinity)
     this.#ending ??= new Ending(this.#deps, this.#graceSeconds ?? (this.#gone ? Math.min(grace, 1) : grace))
     const before = await this.#look()
     this.#prober.endLiveness()

@@ -1,6 +1,8 @@
 // What objects say of a machine that shuts down in order, in the words of Kubernetes' graceful node shutdown. Pure.
 // Source: Kubernetes concepts, Node Shutdowns.
-import type { Node, NodeCondition } from '../generated/core-v1.ts'
+import type { Node, NodeCondition, Pod } from '../generated/core-v1.ts'
+import { isPodActive } from './lifecycle.ts'
+import { controllerOf } from './owners.ts'
 
 /** Of the condition Ready. */
 export const shuttingDownMessage = 'node is shutting down'
@@ -26,3 +28,15 @@ export const wasShutDown = (node: Node): boolean => holds(node.status?.condition
 /** Whether a Node other than this one takes new Pods. */
 export const hasOtherNode = (nodes: readonly Node[], name: string): boolean =>
   nodes.some((node) => node.metadata.name !== name && isNodeReady(node) && node.spec?.unschedulable !== true)
+
+/** Pods of these owners belong to their machine. */
+const machineOwners: readonly string[] = ['DaemonSet', 'Node']
+
+/** Whether it runs on its machine or nowhere. */
+export const belongsToMachine = (pod: Pod): boolean => machineOwners.includes(controllerOf(pod.metadata)?.kind ?? '')
+
+/** Whether its owner makes another Pod elsewhere once this one is deleted. Those that run only once are left to end, so that their logs stay. */
+export function isReplaceable(pod: Pod): boolean {
+  const restartsAlways = (pod.spec?.restartPolicy ?? 'Always') === 'Always'
+  return restartsAlways && isPodActive(pod) && controllerOf(pod.metadata) !== undefined && !belongsToMachine(pod)
+}
