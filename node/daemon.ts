@@ -17,6 +17,7 @@ import { withOptionsFile } from './config/options-file.ts'
 import { readOptions } from './config/read.ts'
 import { type ControlRoutes, ControlServer } from './daemon/control/control-server.ts'
 import { freshRoutes } from './daemon/control/fresh-routes.ts'
+import { DiskWatch } from './daemon/disk-watch.ts'
 import { Meeting } from './daemon/meeting/meeting.ts'
 import { catchUpTimeoutMs, farewellMs, firstStateTimeoutMs } from './daemon/limits.ts'
 import { Location } from './daemon/location.ts'
@@ -44,6 +45,7 @@ import { historyGoneMs } from './store/limits.ts'
 import { stateDamaged } from './store/errors.ts'
 import { Journal } from './store/journal/journal.ts'
 import { openStore } from './store/level-store.ts'
+import { type Lack, Reserve } from './store/reserve.ts'
 import type { StateStore } from './store/types.ts'
 import { createLogger, type LogLevel, logLevels } from './telemetry/logger.ts'
 import { createMetrics } from './telemetry/metrics.ts'
@@ -108,6 +110,8 @@ class Daemon {
   #lesser: ControlRoutes | undefined
   #meeting: Meeting | undefined
   #joining = false
+  /** What the disk lacked when the daemon started. */
+  #lack: Lack | undefined
   /** What a joiner waits for, while it waits. */
   #waitsFor: string | undefined
   readonly #stopping = new AbortController()
@@ -126,6 +130,8 @@ class Daemon {
 
   async start(first: FirstStep): Promise<void> {
     mkdirSync(this.#options.dataDirectory, { recursive: true, mode: 0o700 })
+    // Even the socket needs an inode.
+    this.#lack = new Reserve(this.#directory.log).makeRoomToStart()
     await this.#control.start()
     this.#running.push(this.#control)
     if (this.#options.meeting !== '' && first.kind === 'wait') await this.#meet()
@@ -288,13 +294,15 @@ class Daemon {
     const began = interfaceOf(this.#address)
     if (this.#options.address === '' && location.mode !== 'inside') await this.#run(new AddressWatch({ clock, logger: logger.child('daemon'), addresses: () => addressesNow(began), moved: restart }, this.#address))
     const role = this.#role()
+    const disk = { clock, logger: logger.child('store'), store, peer, reserve: new Reserve(this.#directory.log) }
+    if (role !== 'guest') await this.#run(new DiskWatch(disk, this.#options.dataDirectory, this.#lack))
     if (role === 'witness') {
       const { witnessRoutes } = await import('./daemon/witness.ts')
       this.#lesser = witnessRoutes({ store, peer, clock, logger: logger.child('daemon'), location, farewell })
       loaded()
       const { endpointByTable, upgraderOf } = await import('./daemon/upgrading/of-peer.ts')
       await this.#run(upgraderOf({
-        store, peer, clock, logger: logger.child('daemon'), random: seededRandom(seed), dataDirectory: this.#options.dataDirectory, nodes: () => [],
+        store, peer, clock, logger: logger.child('daemon'), random: seededRandom(seed), options: this.#options, nodes: () => [],
         endpoint: (name) => endpointByTable(peer, this.#options.kubeletPort, name),
       }))
       return

@@ -30,6 +30,8 @@ export interface PeerStatus {
   readonly rootless: boolean
   /** What keeps it from doing its part, as far as the asked peer knows; undefined when nothing does. */
   readonly trouble?: string
+  /** Where it stands in the turns to reboot; undefined unless it waits for one or has it. */
+  readonly reboot?: string
 }
 
 /** How far back `shoal diff` and `shoal undo` reach on one peer. */

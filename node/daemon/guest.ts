@@ -49,7 +49,7 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
     return { images: new Set(imagesIn(JSON.stringify(items))), isCurrent: true }
   }
   // A guest does not see which images the Pods of other machines run, so none of them gives a right to an image here.
-  const { network, kubelet } = await runMachine(deps, options, address, { informers, access, podsOn: () => [], namedImages, node: api, volumes: api, events: client })
+  const { network, kubelet, shutdown } = await runMachine(deps, options, address, { informers, access, podsOn: () => [], namedImages, node: api, volumes: api, events: client })
   peer.follow({ renewed: (identity) => kubelet.renewCertificates(kubeletCertificates(identity)), removed: () => void kubelet.dismiss() })
   logger.child('daemon').info('this machine runs Pods as a guest', { name, address })
   const known = (): Promise<never> => Promise.reject(alreadyMember.make({ name }))
@@ -67,6 +67,7 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
       await leaveAsGuest({ peer, kubelet, clock }, fieldOf(await body(), 'force') === true)
       clock.after(farewellMs, farewell)
     },
+    ...shutdown.routes(),
     ...doctorRoutes(peer, () => network.examine(), location),
     '*': () => Promise.reject(guestOnly.make({ name, able: anyFullPeer(peer) })),
   }

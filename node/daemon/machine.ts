@@ -36,8 +36,12 @@ import { fullPeers } from './guests/full-peers.ts'
 import { ImageKeeper, type NamedImages } from './images/keeper.ts'
 import { ImagePeers } from './images/peers.ts'
 import type { Location } from './location.ts'
+import { withMachineState } from './node-conditions.ts'
 import { endpointsWithdrawn, imageFromPeers } from './other-kubelets.ts'
 import type { Settings } from './settings.ts'
+import { shutdownOf } from './shutdown/of-machine.ts'
+import type { Shutdown } from './shutdown/shutdown.ts'
+import { diskWords } from '../peer/writes/full-disks.ts'
 import { gitVersionOf } from '../base/releases.ts'
 import { agreedRelease } from '../peer/writes/feature-levels.ts'
 import { upgraderOf } from './upgrading/of-peer.ts'
@@ -73,7 +77,7 @@ export interface MachineAccess {
   readonly node: Transport
   /** As somebody who may read this Node's volumes and write their finalizers. */
   readonly volumes: Transport
-  /** For events of its network. */
+  /** For events of its network. On a full peer it has all rights. */
   readonly events: Client
 }
 
@@ -81,6 +85,7 @@ export interface Machine {
   readonly network: Network
   readonly kubelet: Kubelet
   readonly upgrader: Upgrader
+  readonly shutdown: Shutdown
   readonly imagePeers: ImagePeers
   readonly imageKeeper: ImageKeeper
   readonly copying: Copying
@@ -112,13 +117,17 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
     ),
   )
   const upgrader = upgraderOf({
-    store, peer, clock, random, logger: logger.child('daemon'), dataDirectory: options.dataDirectory, nodes: () => access.nodes(), endpoint: (node) => access.endpoint(node),
+    store, peer, clock, random, logger: logger.child('daemon'), options, nodes: () => access.nodes(), endpoint: (node) => access.endpoint(node),
+    client: role === 'guest' ? undefined : api.events,
   })
   const runtime = criRuntime(options.criEndpoint, callRecorder(metrics))
   // After the kubelet, and with all that nobody waits for any more, as the pull of an image: it would keep the process.
   await run({ start: () => Promise.resolve(), stop: () => Promise.resolve(runtime.close()) })
   const imagePeers = new ImagePeers({ membership: fullPeers(peer), find: (node) => access.endpoint(node), self: name })
   const release = agreedRelease(store)
+  const { shutdown, vote } = shutdownOf({
+    store, peer, clock, logger: logger.child('daemon'), informers, transport: api.node, kubelet: () => kubelet, dataDirectory: options.dataDirectory,
+  })
   const kubelet: Kubelet = createKubelet(
     {
       transport: api.node, volumeTransport: api.volumes,
@@ -141,6 +150,11 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
       serveCopies: async (asked, exchange) => (await copying.station()).desk.answer(asked, exchange),
       networkReady: () => network.ready(),
       place: () => location.nodePlace(),
+      isShuttingDown: () => shutdown.isUnderWay,
+      amendNode: (status, old) => {
+        const disk = peer.agreed.disks.of(peer.peerId)
+        return withMachineState(status, old, { isShuttingDown: shutdown.isUnderWay, fullDisk: disk && diskWords(name, disk), nowMs: clock.wallMs() })
+      },
     },
     {
       nodeName: name, addresses: location.internal(),
@@ -160,12 +174,14 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
   avoidOomKiller()
   await run(kubelet)
   await run(copying)
+  await run(vote)
+  await run(shutdown)
   await run(upgrader)
   const imageKeeper = await run(new ImageKeeper(
     { store: kubelet.images, peers: imagePeers, named: api.namedImages, clock, logger: logger.child('daemon') },
     { makesCopies: role !== 'guest', unusedMs: options.unusedImageSeconds * 1000 },
   ))
-  return { network, kubelet, upgrader, imagePeers, imageKeeper, copying }
+  return { network, kubelet, upgrader, shutdown, imagePeers, imageKeeper, copying }
 }
 
 /** This machine's part in the copies of volumes. */

@@ -103,7 +103,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   await run(api)
   await run(new RemovalWatch({ store, removed: (isChanged) => api.dropStrangers(isChanged) }))
   await run({ start: () => Promise.resolve(informers.start()), stop: () => informers.stop() })
-  const { network, kubelet, upgrader, imagePeers, imageKeeper, copying } = await runMachine(deps, options, address, {
+  const { network, kubelet, upgrader, shutdown, imagePeers, imageKeeper, copying } = await runMachine(deps, options, address, {
     informers, access, podsOn: (node) => api.podsOn(node), events: client, node: api.transport({ name: `system:node:${name}`, groups: [nodesGroup, authenticatedGroup] }),
     namedImages: async () => ({ isCurrent: await api.storage.fresh() === undefined, images: await namedImages(store) }),
     // A node's own rights do not reach so far.
@@ -158,6 +158,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       }),
       ...overlayRoutes({ store, commit: manage.commit, location, nodes: () => access.nodes() }),
       ...changes,
+      ...shutdown.routes(),
       ...upgradeRoutes({ store, clock, commit: manage.commit, upgrader, name }),
     },
   }

@@ -8,9 +8,10 @@ import { kubeletOptions } from '../kubelet/options.ts'
 import { peerOptions } from '../peer/options.ts'
 import { storeOptions } from '../store/options.ts'
 import { networkOptions, tunnelOptions } from '../tunnel/options.ts'
+import { rebootOptions } from '../upgrade/options.ts'
 
 export const settingSpecs = {
-  ...daemonOptions, ...networkOptions, ...tunnelOptions, ...apiServerOptions, ...kubeletOptions, ...storeOptions, listen: peerOptions.listen, maxVoters: peerOptions.voters, zone: peerOptions.zone, featureLevel: peerOptions.featureLevel,
+  ...daemonOptions, ...networkOptions, ...tunnelOptions, ...apiServerOptions, ...kubeletOptions, ...storeOptions, ...rebootOptions, listen: peerOptions.listen, maxVoters: peerOptions.voters, zone: peerOptions.zone, featureLevel: peerOptions.featureLevel,
 }
 
 export type Settings = OptionValues<typeof settingSpecs>

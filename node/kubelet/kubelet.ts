@@ -179,7 +179,7 @@ class NodeKubelet implements Kubelet {
     this.#reclaimer = new Reclaimer({ ...deps, transport: deps.volumeTransport, recorder: this.#recorder, ready: this.#volumes.ready(), instants: this.instants }, options)
     this.#pods = new Informer({ ...deps, client: this.#client }, pods, { narrow: { fieldSelector: `spec.nodeName=${options.nodeName}` }, fromLocalCopy: true })
     this.#node = new Informer({ ...deps, client: this.#client }, nodes, { narrow: { fieldSelector: `metadata.name=${options.nodeName}` }, fromLocalCopy: true })
-    this.#relist = new Relist({ ...deps, isBusy: () => this.#isBusy(), hasPods: () => this.#workers.size > 0 || this.#isFenced(), onChange: (changed, all) => this.#runtimeChanged(changed, all) })
+    this.#relist = new Relist({ ...deps, isBusy: () => this.#workers.values().some(({ busy }) => busy), hasPods: () => this.#workers.size > 0 || this.#isFenced(), onChange: (changed, all) => this.#runtimeChanged(changed, all) })
     this.#guard = new UniqueGuard({
       ...deps, client: this.#client, warden: new WardenFiles(options.wardenDirectory), freezer: this.instants.freezer,
       bootId: () => this.#machine?.bootId ?? '', wake: (uid) => this.#workers.get(uid)?.wake(),
@@ -425,11 +425,6 @@ class NodeKubelet implements Kubelet {
     this.#deps.metrics.gauge(podsRunning).set({}, this.#workers.size)
     this.#weights.changed()
     if (this.#workers.size === 0) for (const tell of this.#whenNone.splice(0)) tell()
-  }
-
-  #isBusy(): boolean {
-    for (const worker of this.#workers.values()) if (worker.busy) return true
-    return false
   }
 
   #runtimeChanged(changed: ReadonlySet<string>, all: ReadonlySet<string>): void {

@@ -6,3 +6,12 @@ export const upgradeLookMs = 1_000
 export const looksWithoutWish = 10
 /** How long a step of an upgrade waits for agreement; the next look tries again. */
 export const upgradeCommitMs = 5_000
+
+/** A machine that is not back this long after it was told to reboot is complained about; one that cannot be drained in this time loses its turn. */
+export const rebootMostMs = 15 * 60_000
+/** Between a machine's return and the next turn: its Pods start, and it catches up. */
+export const rebootSettleMs = 60_000
+/** No machine has another turn sooner, whatever its system asks: less than a day, so that a daily window is not missed. */
+export const rebootPauseMs = 20 * 3_600_000
+/** From this feature level on every peer that may lead knows turns to reboot, and keeps upgrades apart from them. */
+export const rebootsLevel = 8

@@ -15,6 +15,8 @@ export interface Machine {
   readonly state: 'alive' | 'suspect' | 'gone'
   /** Whether its Node is Ready; true of a witness, which has none. */
   readonly ready: boolean
+  /** It has the turn to reboot, and is not overdue. */
+  readonly reboots?: boolean
   /** Undefined where Shoal was not installed, or is too old to say anything. */
   readonly report: Report | undefined
 }
@@ -62,7 +64,8 @@ const suffers = (wish: Wish, machine: Machine): boolean =>
 /** Who leads hands that over only once, and whoever votes is missed more than who does not. */
 const rank = ({ leads, votes }: Machine): number => (leads ? 2 : votes ? 1 : 0)
 
-const inOrder = (a: Machine, b: Machine): number => rank(a) - rank(b) || (a.name < b.name ? -1 : 1)
+/** Who comes first. */
+export const inOrder = (a: Machine, b: Machine): number => rank(a) - rank(b) || (a.name < b.name ? -1 : 1)
 
 const named = (machines: readonly Machine[]): string => machines.map(({ name }) => name).join(', ')
 
@@ -110,6 +113,8 @@ function choose(wish: Wish, machines: readonly Machine[], nowMs: number): Step {
   // One that goes back may be ill by the very build that it has.
   if (unclear.length > 0 && (wish.aim === 'forward' || owing.length === 0)) return { kind: 'wait', for: `word of ${named(unclear)}` }
   if (owing.length === 0) return wish.reached ? { kind: 'wait', for: 'machines that are off' } : { kind: 'change', wish: { ...wish, reached: true, sinceMs: nowMs } }
+  const rebooting = machines.filter(({ reboots }) => reboots === true)
+  if (rebooting.length > 0) return { kind: 'wait', for: `the reboot of ${named(rebooting)}` }
   const without = wish.aim === 'forward' ? owing.filter(({ report }) => report?.holds !== wish.package.hash) : []
   if (without.length > 0) return { kind: 'wait', for: `${named(without)} to have the package` }
   const [next] = owing.toSorted(inOrder)

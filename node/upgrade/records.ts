@@ -4,6 +4,7 @@ import type { PeerId } from '../../protocol/base/ids.ts'
 import type { Build } from '../platform/build.ts'
 import { isObject, type Json, parseObject, strings, upgradeKey, upgradeReportsPrefix } from '../peer/records.ts'
 import type { StateReader } from '../store/types.ts'
+import { type RebootRequest, requestRecord } from './reboots/records.ts'
 
 /** Towards the wished build, or back to what each machine ran before. */
 export type Aim = 'forward' | 'back'
@@ -52,6 +53,7 @@ export interface Report {
   /** Hash of the package that lies on its disk, complete and checked; empty without one. */
   readonly holds: string
   readonly attempt?: Attempt
+  readonly reboot?: RebootRequest
 }
 
 const text = (value: unknown): string => (typeof value === 'string' ? value : '')
@@ -94,7 +96,8 @@ export function reportRecord(value: Json | undefined): Report | undefined {
   const build = buildRecord(value?.['build'])
   if (build === undefined) return undefined
   const attempt = attemptRecord(value?.['attempt'])
-  return { build, holds: text(value?.['holds']), ...(attempt === undefined ? {} : { attempt }) }
+  const reboot = requestRecord(value?.['reboot'])
+  return { build, holds: text(value?.['holds']), ...(attempt === undefined ? {} : { attempt }), ...(reboot === undefined ? {} : { reboot }) }
 }
 
 /** The upgrade that was wished last. */

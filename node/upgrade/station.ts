@@ -37,6 +37,9 @@ async function write(stream: Readable, file: string): Promise<Package> {
   return { hash: hash.digest('hex'), sizeBytes }
 }
 
+/** Whether this daemon is that of `shoal install` or of the Debian package, on a machine with systemd. */
+export const isInstalledHere = (): boolean => import.meta.dirname.startsWith(`${installedPlace}/`) && existsSync('/run/systemd/system')
+
 export class Station {
   /** What this daemon was started from. */
   readonly build: Build
@@ -54,7 +57,7 @@ export class Station {
 
   /** That of this machine; undefined where the daemon runs from a checkout, or no systemd would start another one. */
   static async here(folder: string): Promise<Station | undefined> {
-    if (!import.meta.dirname.startsWith(`${installedPlace}/`) || !existsSync('/run/systemd/system')) return undefined
+    if (!isInstalledHere()) return undefined
     const build = await buildIn(installedPlace)
     return build === undefined ? undefined : new Station(build, folder)
   }

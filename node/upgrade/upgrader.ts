@@ -1,25 +1,26 @@
 // A peer's part in an upgrade: it says what its machine runs, fetches the package, changes its machine when its turn has come, and, while
 // it leads, has the next step agreed. All of it is done by looks at the agreed wish, so whoever dies or starts meanwhile goes on from there.
+// Turns to reboot (reboots/) go by the same looks and reports, so that the two never take a machine each.
 import { isDeepStrictEqual } from 'node:util'
 import type { PeerId } from '../../protocol/base/ids.ts'
-import type { Condition, Transaction, TransactionResult } from '../../protocol/message/transaction.ts'
-import { type Clock, every, type Timer } from '../base/clock.ts'
+import type { Condition, Transaction } from '../../protocol/message/transaction.ts'
+import { every, type Timer } from '../base/clock.ts'
 import type { UpgradeStatus } from '../base/control.ts'
 import type { Startable } from '../base/lifecycle.ts'
-import type { Logger } from '../base/logger.ts'
+import type { Client } from '../client/client.ts'
 import { noAgreement } from '../peer/errors.ts'
 import { parseObject, peerKeyOf, putJson, unchanged, upgradeKey, upgradeReportKeyOf } from '../peer/records.ts'
 import type { StateReader } from '../store/types.ts'
 import { looksWithoutWish, upgradeCommitMs, upgradeLookMs } from './limits.ts'
 import { type Machine, otherProcessors, owes, planUpgrade, standing } from './plan.ts'
+import type { OwnReboot } from './reboots/own-reboot.ts'
+import { isOverdue } from './reboots/plan.ts'
+import { readReboots, rebootsKey, requestRecord } from './reboots/records.ts'
 import { readReports, readWish, type Report, reportRecord, type Wish } from './records.ts'
 import type { StationView } from './station.ts'
+import type { UpgradeGround } from './types.ts'
 
-export interface UpgraderDeps {
-  readonly store: StateReader
-  readonly clock: Clock
-  readonly logger: Logger
-  readonly commit: (transaction: Transaction, timeoutMs: number) => Promise<TransactionResult>
+export interface UpgraderDeps extends UpgradeGround {
   readonly self: PeerId
   /** The state here is a part of that of the others, as on a witness and a guest: its versions are its own, and no condition of the others. */
   readonly isPartial: boolean
@@ -29,6 +30,10 @@ export interface UpgraderDeps {
   readonly station: () => Promise<StationView | undefined>
   /** Writes the package of this hash into a file; false when none of these members gave it. */
   readonly fetch: (hash: string, holders: readonly string[], file: string) => Promise<boolean>
+  /** Where people want this machine to reboot by itself. */
+  readonly ownReboot?: Pick<OwnReboot, 'attend'> | undefined
+  /** With all rights; a peer that may lead turns to reboot has one. */
+  readonly client?: Client | undefined
 }
 
 export class Upgrader implements Startable {
@@ -37,6 +42,7 @@ export class Upgrader implements Startable {
   #timer: Timer | undefined
   #busy = false
   #looks = 0
+  #conductedMs = -Infinity
   #fetching: Promise<void> | undefined
   /** What was tidied up for last. */
   #tidied = ''
@@ -49,7 +55,9 @@ export class Upgrader implements Startable {
   start(): Promise<void> {
     this.#timer = every(this.#deps.clock, upgradeLookMs, () => {
       // Without a wish only somebody at this machine could change anything.
-      if (this.#busy || (this.#looks++ % looksWithoutWish !== 0 && readWish(this.#deps.store) === undefined)) return
+      const { store } = this.#deps
+      const isQuiet = readWish(store) === undefined && readReboots(store).turn === undefined
+      if (this.#busy || (this.#looks++ % looksWithoutWish !== 0 && isQuiet)) return
       this.#busy = true
       this.look().catch((error: unknown) => this.#failed(error)).finally(() => { this.#busy = false })
     })
@@ -70,7 +78,10 @@ export class Upgrader implements Startable {
   /** The members with what they say of themselves. */
   machines(): readonly Machine[] {
     const reports = readReports(this.#deps.store)
-    return this.#deps.members().map((member) => ({ ...member, report: reports.get(member.peer) }))
+    const { turn } = readReboots(this.#deps.store)
+    // One that does not come back holds no upgrade up: that may be what mends it.
+    const rebooting = turn === undefined || isOverdue(turn, this.#deps.clock.wallMs()) ? undefined : turn.peer
+    return this.#deps.members().map((member) => ({ ...member, reboots: member.peer === rebooting, report: reports.get(member.peer) }))
   }
 
   /** The upgrade that was wished last, for people. */
@@ -97,14 +108,19 @@ export class Upgrader implements Startable {
     this.#station ??= await this.#deps.station()
     const wish = readWish(this.#deps.store)
     if (this.#station !== undefined) await this.#attend(this.#station, wish)
-    if (wish !== undefined && this.#deps.members().some(({ peer, leads }) => leads && peer === this.#deps.self)) await this.#lead()
+    if (!this.#deps.members().some(({ peer, leads }) => leads && peer === this.#deps.self)) return
+    await this.#lead()
+    await this.#conductReboots()
   }
 
   /** Sees to this machine. */
   async #attend(station: StationView, wish: Wish | undefined): Promise<void> {
     const attempt = await station.attempt()
     const holds = wish !== undefined && station.packageFile(wish.package.hash) !== undefined ? wish.package.hash : ''
-    const report: Report = { build: station.build, holds, ...(attempt === undefined ? {} : { attempt }) }
+    const { turn } = readReboots(this.#deps.store)
+    // As it will be read, or it would be said again and again.
+    const reboot = requestRecord(await this.#deps.ownReboot?.attend(turn?.peer === this.#deps.self ? turn : undefined))
+    const report: Report = { build: station.build, holds, ...(attempt === undefined ? {} : { attempt }), ...(reboot === undefined ? {} : { reboot }) }
     if (wish === undefined || attempt?.outcome === 'begun') return void await this.#say(report)
     const { id, aim, build } = wish
     if (wish.turn === this.#deps.self && (attempt?.id !== id || attempt.aim !== aim)) {
@@ -164,9 +180,21 @@ export class Upgrader implements Startable {
     if (step.kind === 'wait') return
     const { turn, aim, reached, why } = step.wish
     // Whoever has the turn may just have said that it begins.
-    const conditions = [upgradeKey, ...(wish.turn === undefined ? [] : [upgradeReportKeyOf(wish.turn)])].map((key) => unchanged(store, key))
+    const conditions = [upgradeKey, rebootsKey, ...(wish.turn === undefined ? [] : [upgradeReportKeyOf(wish.turn)])].map((key) => unchanged(store, key))
     const result = await commit({ conditions, writes: [putWish(store, step.wish)] }, upgradeCommitMs)
     logger.info('an upgrade went on', { version: wish.build.version, aim, turn, reached, why, outcome: result.kind })
+  }
+
+  /** While nobody has the turn it is enough to look seldom: a window may be days away. */
+  async #conductReboots(): Promise<void> {
+    const { store, clock, client } = this.#deps
+    const { turn, notes } = readReboots(store)
+    if (client === undefined || (turn === undefined && clock.bootMs() - this.#conductedMs < (looksWithoutWish - 1) * upgradeLookMs)) return
+    this.#conductedMs = clock.bootMs()
+    const isAsked = this.machines().some(({ report }) => report?.reboot !== undefined)
+    if (!isAsked && Object.keys(notes).length === 0) return
+    const { conductReboots } = await import('./reboots/conductor.ts')
+    await conductReboots(this.#deps, client, () => this.machines())
   }
 
   #failed(error: unknown): void {

@@ -1,4 +1,4 @@
-// Keeps what every cluster begins with, and the endpoints of the API's own Services: the peers whose Nodes are known, without guests. It is a
+// Keeps what every cluster begins with, and the endpoints of the API's own Services: the peers whose Nodes are known, without guests and those that shut down. It is a
 // controller like the others, from the composition root, because it joins the API server's plan with the controllers' loop.
 import { bootstrapCluster, makeApiBalancer, planApiEndpoints } from '../apiserver/bootstrap.ts'
 import { bootstrapGatewayApi, upgradeGatewayApi } from '../apiserver/gateway/bootstrap.ts'
@@ -18,6 +18,7 @@ import type { AddressPool } from '../objects/services/address-pool.ts'
 import type { Node } from '../objects/generated/core-v1.ts'
 import { isGuestNode } from '../objects/guest-nodes.ts'
 import { internalAddress } from '../objects/node-address.ts'
+import { isShutDown } from '../objects/pods/shutdown.ts'
 import { sameJson } from '../objects/pods/fnv.ts'
 import { gatewayKindsLevel } from '../peer/limits.ts'
 
@@ -60,7 +61,12 @@ export function apiServiceController(port: number, featureLevel = (): number => 
     // Without a pool the Service would only wait, and say so. Who names a single address has something else in mind for it.
     const isBalanced = (): boolean => poolInformer.cache.list().reduce((sum, pool) => sum + freeToGive(pool), 0) > 1
     const apiAddress = (node: Node): string | undefined => (isGuestNode(node) ? undefined : internalAddress(node))
-    const addresses = (): readonly string[] => nodeInformer.cache.list().flatMap((node) => apiAddress(node) ?? [])
+    const addresses = (): readonly string[] => {
+      const all = nodeInformer.cache.list().filter((node) => apiAddress(node) !== undefined)
+      const staying = all.filter((node) => !isShutDown(node))
+      return (staying.length > 0 ? staying : all).flatMap((node) => apiAddress(node) ?? [])
+    }
+    const differs = (before: Node, now: Node): boolean => apiAddress(before) !== apiAddress(now) || isShutDown(before) !== isShutDown(now)
     return {
       name: 'api-service',
       watch: (sink) => {
@@ -70,7 +76,7 @@ export function apiServiceController(port: number, featureLevel = (): number => 
         sink.add(serviceKey)
         return together(
           nodeInformer.onChange((change) => {
-            if (change.previous === undefined || change.kind === 'deleted' || apiAddress(change.previous) !== apiAddress(change.object)) sink.add(serviceKey)
+            if (change.previous === undefined || change.kind === 'deleted' || differs(change.previous, change.object)) sink.add(serviceKey)
           }),
           serviceInformer.onChange(({ kind, object }) => {
             if (kind !== 'deleted' || !ownServices.includes(keyOf(object))) return

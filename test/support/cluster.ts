@@ -291,7 +291,7 @@ export class TestCluster {
   /** Puts what a peer's daemon writes on a small disk of its own, for as long as its machine runs. What it wrote since is lost with the machine. */
   async onSmallDisk(name: string): Promise<void> {
     await this.whileDown(name, async () => {
-      await this.inside(name, 'sh', '-c', 'mkdir /run/small && mount -t tmpfs -o size=100m tmpfs /run/small && cd /var/lib/shoal && rm -f shoal.sock && for d in log state kubelet; do cp -a $d /run/small/ && mount --bind /run/small/$d $d; done')
+      await this.inside(name, 'sh', '-c', 'mkdir /run/small && mount -t tmpfs -o size=140m,nr_inodes=2000 tmpfs /run/small && cd /var/lib/shoal && rm -f shoal.sock && for d in log state kubelet; do cp -a $d /run/small/ && mount --bind /run/small/$d $d; done')
     })
     await this.member(name)
   }

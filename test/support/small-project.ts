@@ -32,7 +32,7 @@ export function smallProject(): SmallProject {
   put(join(project, 'package.json'), '{}')
   for (const file of ['tsconfig.json', 'README.md', 'ARCHITECTURE.md', 'shoal', ...linked, 'node/main.ts', 'protocol/README.md', 'sim/main.ts', 'test/left-out.ts']) put(join(project, file), file)
   mkdirSync(join(project, 'docs'))
-  for (const unit of ['shoal.service', 'shoal-containerd.service', 'shoal-warden.service']) copyFileSync(join(root, 'docs', unit), join(project, 'docs', unit))
+  for (const unit of ['shoal.service', 'shoal-containerd.service', 'shoal-warden.service', 'shoal-shutdown.service']) copyFileSync(join(root, 'docs', unit), join(project, 'docs', unit))
   cpSync(join(root, 'node/cli/installing/debian'), join(project, 'node/cli/installing/debian'), { recursive: true })
   put(join(project, 'package-lock.json'), JSON.stringify({ packages: { '': {}, 'node_modules/kept': {}, 'node_modules/kept/node_modules/inner': {}, 'node_modules/tests': { dev: true }, 'node_modules/elsewhere': {} } }))
   put(join(project, 'node_modules/.package-lock.json'), '{}')

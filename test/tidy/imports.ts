@@ -46,7 +46,8 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   // The part of backups that only a peer runs; the command, which reads and writes the files, must not load it.
   'node/backup/state': ['node/backup', 'node/base', 'node/objects', 'node/resources', 'node/apiserver', 'node/client', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'node:*'],
   'node/undo': ['node/base', 'node/objects', 'node/resources', 'node/identity', 'node/client', 'node/store', 'node/peer', 'node:*'],
-  'node/upgrade': ['node/base', 'node/platform', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'node:*'],
+  // Before a machine reboots, it evicts Pods as their disruption budgets allow.
+  'node/upgrade': ['node/objects', 'node/client', 'node/base', 'node/platform', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'protocol/state', 'node:*'],
   'node/acme': ['node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
   // Its controller makes keys and asks holders, so it is not among the pure ones. The kubelet gives it volumes as of one instant.
   'node/copies': ['node/backup', 'node/kubelet', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],

@@ -105,7 +105,7 @@ step_install() {
   if [ -e /var/lib/dpkg/info/shoal.prerm ]; then set -- --deb; else set --; fi
   "$launcher" install "$@" < /dev/null 9>&-
   # A package leaves units alone that somebody has disabled or stopped.
-  service_runs || systemctl enable --now shoal-containerd.service shoal-warden.service shoal.service 9>&-
+  service_runs || systemctl enable --now shoal-containerd.service shoal-warden.service shoal.service shoal-shutdown.service 9>&-
   rm -rf "$copies"
 }
 

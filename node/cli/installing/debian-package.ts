@@ -6,7 +6,7 @@ import { dirname, join, resolve } from 'node:path'
 import { runCommand } from '../../platform/processes.ts'
 import { bundleFailed } from '../errors.ts'
 import type { Progress } from '../progress.ts'
-import { defaults, fillProgram, place, runtimeConfig, units } from './machine-files.ts'
+import { defaults, fillProgram, logindConfig, logindFile, place, runtimeConfig, units } from './machine-files.ts'
 
 export interface DebianPackageOptions {
   /** The project's folder. */
@@ -68,6 +68,7 @@ export async function makeDebianPackage({ project, node, archive, now, staysHere
     await fillProgram(project, node, join(root, place))
     put('etc/default/shoal', defaults)
     put('etc/shoal/containerd.toml', runtimeConfig('/usr/lib/cni'))
+    put(`usr/lib/${logindFile}`, logindConfig)
     mkdirSync(join(root, 'usr/lib/systemd/system'), { recursive: true })
     for (const unit of units) copyFileSync(join(project, 'docs', unit), join(root, 'usr/lib/systemd/system', unit))
     mkdirSync(join(root, 'usr/bin'))

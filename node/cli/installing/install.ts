@@ -1,11 +1,11 @@
 // Puts Shoal on a real machine: the project under /opt/shoal, the command under /usr/local/bin, the configuration of a container
-// runtime that is the peer's own, and three systemd units. It makes no cluster. Done again it brings a newer version: the new folder
+// runtime that is the peer's own, and its systemd units. It makes no cluster. Done again it brings a newer version: the new folder
 // takes the old one's place in one step, and Pods run on while the daemon starts anew. A version in which it does not come back makes
 // room for the old one again.
 // A system's own containerd is left as it is: another Kubernetes may run there, whose Pods are not ours to end.
 import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import type { DaemonState } from '../../base/control.ts'
 import { daemonOptions } from '../../config/options.ts'
 import { badProxy } from '../../platform/outside/errors.ts'
@@ -15,7 +15,7 @@ import { badArgument, daemonUnreachable, installedByApt, installFailed, updateUn
 import type { Progress } from '../progress.ts'
 import { comesBack } from './coming-back.ts'
 import { makeDebianPackage } from './debian-package.ts'
-import { defaults, fillProgram, place, runtimeConfig, units } from './machine-files.ts'
+import { defaults, fillProgram, logindConfig, logindFile, place, runtimeConfig, units } from './machine-files.ts'
 import { type ProxySources, takeAuthorities, takeProxy } from './proxy.ts'
 import { removeCopy, replaceCopy } from './replacing.ts'
 
@@ -65,6 +65,8 @@ export async function install(options: InstallOptions, progress: Progress): Prom
   writeFileSync(runtime, `# Written by \`shoal install\`, which overwrites changes.\n${runtimeConfig(options.cniPlugins)}`)
   mkdirSync(under('/etc/default'), { recursive: true })
   if (!existsSync(under('/etc/default/shoal'))) writeFileSync(under('/etc/default/shoal'), defaults)
+  mkdirSync(dirname(under(`/etc/${logindFile}`)), { recursive: true })
+  writeFileSync(under(`/etc/${logindFile}`), logindConfig)
   placeUnits(under)
   progress.step('the command, the configuration and the units are written')
   const runs = options.root === '/' && existsSync('/run/systemd/system')
@@ -130,7 +132,9 @@ const failed = (target: string): string => `${target}.failed`
 
 function placeUnits(under: (path: string) => string): void {
   mkdirSync(under('/etc/systemd/system'), { recursive: true })
-  for (const unit of units) copyFileSync(join(under(place), 'docs', unit), under(`/etc/systemd/system/${unit}`))
+  // A version that is brought back may lack one, which then finds nothing to start.
+  const source = (unit: string): string => join(under(place), 'docs', unit)
+  for (const unit of units.filter((each) => existsSync(source(each)))) copyFileSync(source(unit), under(`/etc/systemd/system/${unit}`))
 }
 
 async function restart(): Promise<void> {

@@ -10,7 +10,16 @@ import { copyTree } from './tree.ts'
 export const place = '/opt/shoal'
 
 /** The systemd units, whose files are in docs/. */
-export const units = ['shoal-containerd.service', 'shoal-warden.service', 'shoal.service'] as const
+export const units = ['shoal-containerd.service', 'shoal-warden.service', 'shoal.service', 'shoal-shutdown.service'] as const
+
+/** Below /etc or /usr/lib. The last file by name counts, and unattended-upgrades brings one that gives 30 s. */
+export const logindFile = 'systemd/logind.conf.d/zz-shoal.conf'
+
+/** Its text. */
+export const logindConfig = `# Shoal's Pods get this long to stop before the machine goes down (shoal-shutdown.service).
+[Login]
+InhibitDelayMaxSec=300
+`
 
 /** Text of /etc/default/shoal until somebody changes it. */
 export const defaults = `# Options of the Shoal daemon, read by shoal.service; docs/options.md in ${place} has all of them. After a change:

@@ -74,6 +74,7 @@ function show(status: ClusterStatus, isVerbose: boolean): readonly string[] {
     ...(status.journal === undefined ? [] : ['', journalWords(status.journal)]),
     ...(status.works.length === 0 ? [] : ['', ...table([['WORK', 'PEER', 'EPOCH'], ...status.works.map((w) => [w.work, w.peer, String(w.epoch)])])]),
     ...status.peers.flatMap((p) => (p.trouble === undefined ? [] : ['', `${p.name}: ${p.trouble}`])),
+    ...status.peers.flatMap((p) => (p.reboot === undefined ? [] : ['', `${p.name}: ${p.reboot}`])),
     ...(status.peers.some((p) => p.rootless) ? ['', 'rootless: no cgroup limits, and Pods do not reach the outside'] : []),
   ]
 }

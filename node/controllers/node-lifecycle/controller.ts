@@ -17,7 +17,7 @@ import { type Controller, type ControllerDeps, type KeySink, settled } from '../
 import { heartbeatLimitMs, outageLookMs, takeoverPollMs } from '../limits.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
 import { Outages } from './outages.ts'
-import { brakeUntilMs, evictionOf, healthOf, mayForget, memberOf, type NodeHealth, planTaints, reachable, toldConditions, unknownConditions } from './plan.ts'
+import { brakeUntilMs, evictionOf, healthOf, mayForget, memberOf, type NodeHealth, planTaints, reachable, taintsAgainst, toldConditions, unknownConditions } from './plan.ts'
 import { TaintTimes } from './taint-times.ts'
 
 const leaseNamespace = 'kube-node-lease'
@@ -152,14 +152,14 @@ class NodeLifecycleController implements Controller {
     // A peer that is back keeps what the brake has left on it, though its kubelet has not reported yet.
     const taints = health === 'gone' ? node.spec?.taints : reachable(node)
     const leaving = health === 'gone' ? others : all
-    const waits = await Promise.all([...leaving.map((pod) => this.#leave(pod, taints, health)), ...(health === 'gone' ? [this.#replace(unique, node)] : [])])
+    const waits = await Promise.all([...leaving.map((pod) => this.#leave(pod, taintsAgainst(pod, node, taints), health)), ...(health === 'gone' ? [this.#replace(unique, node)] : [])])
     const due = waits.filter((one) => one !== undefined)
     return due.length === 0 ? undefined : Math.min(...due)
   }
 
   #isDue(pod: Pod, node: Node): boolean {
     const nowMs = this.#deps.clock.wallMs()
-    const eviction = pod.metadata.deletionTimestamp === undefined ? evictionOf(pod, node.spec?.taints, nowMs) : undefined
+    const eviction = pod.metadata.deletionTimestamp === undefined ? evictionOf(pod, taintsAgainst(pod, node, node.spec?.taints), nowMs) : undefined
     return eviction?.kind === 'at' && eviction.atMs <= nowMs
   }
 
@@ -194,7 +194,7 @@ class NodeLifecycleController implements Controller {
     const nowMs = this.#deps.clock.wallMs()
     const waits: number[] = []
     const due = pods.map((pod) => this.#pods.cache.get(keyOf(pod)) ?? pod).filter((pod) => {
-      const eviction = pod.metadata.deletionTimestamp === undefined ? evictionOf(pod, node.spec?.taints, nowMs) : undefined
+      const eviction = pod.metadata.deletionTimestamp === undefined ? evictionOf(pod, taintsAgainst(pod, node, node.spec?.taints), nowMs) : undefined
       if (eviction?.kind === 'at' && eviction.atMs > nowMs) waits.push(eviction.atMs - nowMs)
       return eviction === undefined || (eviction.kind === 'at' && eviction.atMs <= nowMs)
     })

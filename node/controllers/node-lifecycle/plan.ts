@@ -6,6 +6,7 @@ import type { MemberView } from '../../base/views.ts'
 import type { Node, NodeCondition, Pod, Taint } from '../../objects/generated/core-v1.ts'
 import { podCondition, withPodCondition } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
+import { wasShutDown } from '../../objects/pods/shutdown.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { type Eviction, evictionTime, taintNotReady, taintUnreachable, taintUnschedulable } from '../../objects/pods/tolerations.ts'
 import { brakeHoldMs, brakeLeastPeers } from '../limits.ts'
@@ -93,6 +94,12 @@ export function evictionOf(pod: Pod, taints: readonly Taint[] | undefined, nowMs
   const { creationTimestamp = '' } = pod.metadata
   const isNewcomer = (taint: Taint): boolean => !ownKeys.has(taint.key) && (taint.timeAdded ?? '') < creationTimestamp
   return evictionTime(pod, taints?.map((taint) => (isNewcomer(taint) ? { ...taint, timeAdded: creationTimestamp } : taint)), nowMs)
+}
+
+/** Of these taints, those that may drive the Pod away. One that nobody would replace waits for a machine that has shut down in order. */
+export function taintsAgainst(pod: Pod, node: Node, taints: readonly Taint[] | undefined): readonly Taint[] | undefined {
+  const waits = wasShutDown(node) && controllerOf(pod.metadata) === undefined
+  return waits ? taints?.filter(({ key }) => !ownKeys.has(key)) : taints
 }
 
 /** Says in a Pod why it goes, for its owner's rules about failures. */

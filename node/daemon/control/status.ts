@@ -5,13 +5,16 @@ import type { MemberView } from '../../base/views.ts'
 import type { EngineStatus, PeerRecord } from '../../../protocol/engine/types.ts'
 import type { Node } from '../../objects/generated/core-v1.ts'
 import { internalAddress } from '../../objects/node-address.ts'
+import { isShutDown } from '../../objects/pods/shutdown.ts'
 import { endpointsOf } from '../../peer/addresses.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
+import { diskTrouble, type FullDisk } from '../../peer/writes/full-disks.ts'
 import type { Peer } from '../../peer/peer.ts'
 import { readClusterNetwork, readJoinedAnew } from '../../peer/records.ts'
 import type { Journal } from '../../store/journal/journal.ts'
 import type { StateReader } from '../../store/types.ts'
 import { journalStatus } from '../../undo/journal-status.ts'
+import { readReboots } from '../../upgrade/reboots/records.ts'
 import { backupStatus } from '../../backup/state/scheduled.ts'
 import type { ClusterAccess } from '../cluster-access.ts'
 import { anewShownMs } from '../limits.ts'
@@ -33,8 +36,10 @@ export interface StatusInput {
   readonly apiPort: number
   /** Where the API of any live peer answers. */
   readonly sharedApi: string | undefined
-  /** The disk under the own log is full. */
-  readonly diskFull: boolean
+  /** The disk under a member's store, if it is full. */
+  readonly fullDiskOf: (peer: string) => FullDisk | undefined
+  /** Full disks leave no majority with room. */
+  readonly lacksRoom: boolean
   /** The own lease runs. */
   readonly leased: boolean
   /** The own clock against the agreed time; 0 when both agree. */
@@ -77,7 +82,9 @@ function lagOf(record: PeerRecord, input: StatusInput): number | undefined {
 
 /** Of itself a peer knows what its log lacks; of others what their Nodes tell. */
 function troubleOf(record: PeerRecord, node: Node | undefined, input: StatusInput): string | undefined {
-  if (record.name === input.self && input.diskFull) return 'its disk is full: no writes through it'
+  const disk = input.fullDiskOf(record.peer)
+  if (disk !== undefined) return diskTrouble(record.name, disk, input.lacksRoom)
+  if (node !== undefined && isShutDown(node)) return 'it was told to reboot or to power off, and is not back yet'
   if (record.name === input.self && record.role !== 'guest' && input.engine?.mayVote === false) return 'its log was damaged: it does not vote until it has caught up'
   if (record.name === input.self && input.clockAheadMs !== 0) {
     return `its clock is ${Math.round(Math.abs(input.clockAheadMs) / 1000)} s ${input.clockAheadMs > 0 ? 'ahead of' : 'behind'} the leader's`
@@ -150,10 +157,16 @@ export function statusOf({ store, peer, access, apiPort, journal }: StatusParts)
   const status = clusterStatus({
     cluster, incarnation, self: name, pid: process.pid, records: peer.peers(), members: peer.members.members(), engine: peer.status(),
     revision: store.revision(), featureLevel: agreedLevel(store), removed: peer.removed(), nodes: access?.nodes() ?? [], sharedApi: access?.sharedApi(), apiPort,
-    diskFull: peer.agreed.diskFull, leased: peer.lease.valid(), clockAheadMs: peer.clocks.aheadMs, joinedAnew: readJoinedAnew(store), copyOf: (id) => peer.copies.of(id), nowMs: store.appliedTimeMs(),
+    fullDiskOf: (id) => peer.agreed.disks.of(id), lacksRoom: peer.agreed.disks.hindering() !== undefined,
+    leased: peer.lease.valid(), clockAheadMs: peer.clocks.aheadMs, joinedAnew: readJoinedAnew(store), copyOf: (id) => peer.copies.of(id), nowMs: store.appliedTimeMs(),
+  })
+  const notes = new Map(Object.entries(readReboots(store).notes))
+  const peers = status.peers.map((one) => {
+    const reboot = notes.get(one.name)
+    return reboot === undefined ? one : { ...one, reboot }
   })
   return {
-    ...status, network: readClusterNetwork(store), ...(backup === undefined ? {} : { backup }), ...(reach === undefined || reach.mostBytes === 0 ? {} : { journal: journalStatus(reach) }),
+    ...status, peers, network: readClusterNetwork(store), ...(backup === undefined ? {} : { backup }), ...(reach === undefined || reach.mostBytes === 0 ? {} : { journal: journalStatus(reach) }),
     ...(rotation === undefined ? {} : { rotation }),
   }
 }

@@ -4,12 +4,15 @@ import type { Random } from '../../../protocol/base/random.ts'
 import type { KubeletEndpoint } from '../../apiserver/kubelets/kubelet-connection.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
+import type { Client } from '../../client/client.ts'
 import type { Node } from '../../objects/generated/core-v1.ts'
 import type { Peer } from '../../peer/peer.ts'
 import type { StateReader } from '../../store/types.ts'
 import { packageFromPeers } from '../other-kubelets.ts'
+import type { Settings } from '../settings.ts'
 import type { Machine } from '../../upgrade/plan.ts'
-import { Station } from '../../upgrade/station.ts'
+import { OwnReboot, realSystem } from '../../upgrade/reboots/own-reboot.ts'
+import { isInstalledHere, Station } from '../../upgrade/station.ts'
 import { Upgrader } from '../../upgrade/upgrader.ts'
 
 export interface UpgradingParts {
@@ -18,7 +21,9 @@ export interface UpgradingParts {
   readonly clock: Clock
   readonly logger: Logger
   readonly random: Random
-  readonly dataDirectory: string
+  readonly options: Pick<Settings, 'dataDirectory' | 'rebootWhenRequired' | 'rebootWindow'>
+  /** With all rights, on a full peer. */
+  readonly client?: Client | undefined
   /** The Nodes, as far as this peer knows any. */
   readonly nodes: () => readonly Node[]
   /** Where a member's kubelet answers. */
@@ -53,14 +58,24 @@ export function endpointByTable(peer: Peer, port: number, name: string): Kubelet
   return host === undefined ? undefined : { host, port, ca: authority, serverName: name, certificate: node.certificate, privateKey: node.privateKey }
 }
 
+/** Undefined where people do not want it, or it cannot be. */
+function ownRebootOf({ clock, logger, options: { rebootWhenRequired, rebootWindow } }: UpgradingParts): OwnReboot | undefined {
+  if (rebootWhenRequired && isInstalledHere()) return new OwnReboot({ clock, logger, system: realSystem() }, rebootWindow)
+  if (rebootWhenRequired) logger.warn('--reboot-when-required has no effect: Shoal is not installed on this machine, or systemd does not run it')
+  else if (rebootWindow.length > 0) logger.warn('--reboot-window has no effect without --reboot-when-required')
+  return undefined
+}
+
 /** Makes it; nothing happens before its start. */
 export function upgraderOf(parts: UpgradingParts): Upgrader {
-  const { store, peer, clock, logger, random, dataDirectory, endpoint } = parts
+  const { store, peer, clock, logger, random, options, client, endpoint } = parts
   return new Upgrader({
     store, clock, logger, self: peer.peerId, isPartial: peer.identity.file.role !== 'peer',
     commit: peer.commit.bind(peer),
     members: () => membersOf(parts),
-    station: () => Station.here(join(dataDirectory, 'upgrade')),
+    station: () => Station.here(join(options.dataDirectory, 'upgrade')),
+    ownReboot: ownRebootOf(parts),
+    client,
     fetch: (hash, holders, file) => packageFromPeers({
       membership: { members: () => peer.members.members().filter(({ name }) => holders.includes(name)), onChange: (listener) => peer.members.onChange(listener) },
       find: endpoint, self: peer.identity.file.name, below: (bound) => random.integer(bound),

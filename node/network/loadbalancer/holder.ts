@@ -13,6 +13,7 @@ import { addressNumber, addressRange, contains } from '../../objects/address-ran
 import { type Family, familyOf } from '../../objects/services/ip-families.ts'
 import { guestsIn } from '../../objects/guest-nodes.ts'
 import { nodesByAddress, strangersTo } from '../../objects/node-address.ts'
+import { isShutDown } from '../../objects/pods/shutdown.ts'
 import { interfacesNow } from '../../platform/kernel/interfaces.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { ip } from '../iproute.ts'
@@ -89,6 +90,9 @@ export class AddressHolder {
     }
     this.#endings.push(
       ...followed.map((informer) => informer.onChange(changed)),
+      informers.of(nodes).onChange(({ previous, object }) => {
+        if (previous !== undefined && isShutDown(previous) !== isShutDown(object)) changed()
+      }),
       membership.onChange(() => {
         // Somebody who comes back may have told the network that it is the one.
         this.#announce = true
@@ -164,6 +168,7 @@ export class AddressHolder {
       self: this.#options.self,
       nodeByAddress: nodesByAddress(known),
       guests: guestsIn(known),
+      shuttingDown: new Set(known.filter(isShutDown).map(({ metadata }) => metadata.name ?? '')),
       strangersTo: (address) => strangersTo(address, known),
     }).filter((address) => this.#options.families.includes(familyOf(address)))
   }

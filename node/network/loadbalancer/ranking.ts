@@ -19,6 +19,8 @@ export interface RankingInput {
   readonly nodeByAddress: ReadonlyMap<string, string>
   /** Nodes that answer for no address. */
   readonly guests: ReadonlySet<string>
+  /** Nodes that shut down: they answer only for their own endpoints, or if nobody else can. */
+  readonly shuttingDown?: ReadonlySet<string>
   /** Nodes that cannot answer for this one, since they are in another network. */
   readonly strangersTo?: (address: string) => readonly string[]
 }
@@ -38,7 +40,11 @@ export function heldAddresses(input: RankingInput): readonly string[] {
       const unable = new Set([...input.guests, ...input.strangersTo?.(ip) ?? []])
       const serving = servingNodes(ip, input.slicesOf(key), input.nodeByAddress, unable).filter((name) => alive.has(name))
       // Nobody who may answer has an endpoint: somebody still leads to those of guests, or tells clients that there is none, by refusing.
-      if (announcerOf(service, ip, serving.length > 0 ? serving : liveNodes.filter((name) => !unable.has(name))) === input.self) held.add(address)
+      const able = liveNodes.filter((name) => !unable.has(name))
+      // With the policy Local only the machine of an endpoint that is ending still leads to it.
+      const staying = service.spec?.externalTrafficPolicy === 'Local' ? [] : able.filter((name) => input.shuttingDown?.has(name) !== true)
+      const candidates = [serving, staying, able].find((names) => names.length > 0) ?? []
+      if (announcerOf(service, ip, candidates) === input.self) held.add(address)
     }
   }
   return [...held].sort()

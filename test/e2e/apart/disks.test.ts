@@ -156,8 +156,8 @@ describe('e2e / disks of three peers', function () {
     const trouble = async (): Promise<string | undefined> => (await cluster.local.status(victim)).peers.find((peer) => peer.name === victim)?.trouble
     const makeRoom = await cluster.fillDisk(victim)
     const startMs = performance.now()
-    const full = 'its disk is full: no writes through it'
-    for (let i = 0; i < 40 && (await trouble()) !== full; i++) {
+    const full = `the disk under /var/lib/shoal on ${victim} is full, and its reserve is used up: nothing is written through it until there is room`
+    for (let i = 0; i < 90 && (await trouble()) !== full; i++) {
       // One at a time: how long several of this size take together depends on the machine.
       ok(await write(other, `big-${i}`, 900_000), refusal)
     }
@@ -166,7 +166,7 @@ describe('e2e / disks of three peers', function () {
     ok(await write(other, 'while-it-is-full'))
     const refused = await cluster.kubectlOn(victim, ['create', 'configmap', 'refused', '--request-timeout=8s'])
     equal(refused.status, 1)
-    match(refused.stderr, /this peer's disk is full, so it takes no part in writes and its copy is old; free space on it, or ask another peer/)
+    match(refused.stderr, /the disk under \/var\/lib\/shoal on peer-\d is full, and its reserve is used up: nothing is written through this peer/)
     match(cluster.log(victim), /the disk is full: nothing can be agreed through this peer until there is room/)
     equal((await cluster.kubectlOn(victim, ['get', '--raw', '/metrics'])).stdout.match(/^shoal_peer_disk_full (\d)$/m)?.[1], '1')
     ok((await cluster.local.status(other)).leader !== victim)

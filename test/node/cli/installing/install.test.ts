@@ -32,6 +32,8 @@ describe('cli / installing / install', () => {
     match(textOf(root, 'etc/systemd/system/shoal.service'), /SHOAL_CRI_ENDPOINT=\/run\/shoal-containerd\/containerd\.sock/)
     match(textOf(root, 'etc/systemd/system/shoal-containerd.service'), /--config \/etc\/shoal\/containerd\.toml/)
     equal(readlinkSync(join(root, 'etc/systemd/system/multi-user.target.wants/shoal.service')), '/etc/systemd/system/shoal.service')
+    equal(readlinkSync(join(root, 'etc/systemd/system/multi-user.target.wants/shoal-shutdown.service')), '/etc/systemd/system/shoal-shutdown.service')
+    match(textOf(root, 'etc/systemd/logind.conf.d/zz-shoal.conf'), /^InhibitDelayMaxSec=300$/m)
     equal(existsSync(join(root, 'opt/shoal/bundle')), false)
   })
 

@@ -15,7 +15,7 @@ const input: StatusInput = {
   cluster: 'c1', incarnation: 1, self: 'alpha', pid: 77,
   records: [record('lll', 'lima'), record('b', 'beta'), record('aa', 'alpha'), record('mmmm', 'mike'), record('www', 'wit', 'witness')],
   members: [{ name: 'beta', peerId: 'b', state: 'suspect', sinceMs: 1 }, { name: 'mike', peerId: 'mmmm', state: 'dead', sinceMs: 1 }],
-  engine, revision: 55, featureLevel: 1, removed: false, diskFull: false, leased: true, clockAheadMs: 0, joinedAnew: new Map(), copyOf: () => undefined, nowMs: 10, apiPort: 6443, sharedApi: undefined,
+  engine, revision: 55, featureLevel: 1, removed: false, fullDiskOf: () => undefined, lacksRoom: false, leased: true, clockAheadMs: 0, joinedAnew: new Map(), copyOf: () => undefined, nowMs: 10, apiPort: 6443, sharedApi: undefined,
   nodes: [{
     metadata: { name: 'beta', labels: { 'shoal.dev/rootless': 'true' } },
     status: { addresses: [{ type: 'InternalIP', address: '198.51.100.9' }], nodeInfo: { containerRuntimeVersion: 'containerd://1.6' } },
@@ -59,7 +59,8 @@ describe('daemon / status', () => {
     const joinedAnew = new Map([['b', 0]])
     deepEqual(troubles({ joinedAnew }), [['beta', 'its log was lost: at 1970-01-01T00:00:00Z it joined anew under a new id']])
     deepEqual(troubles({ joinedAnew, nowMs: 25 * 3_600_000 }), [])
-    deepEqual(troubles({ diskFull: true }), [['alpha', 'its disk is full: no writes through it']])
+    const fullDiskOf = (peer: string) => (peer === 'b' ? { directory: '/data', lacks: 'bytes' as const, isStuck: false } : undefined)
+    deepEqual(troubles({ fullDiskOf }), [['beta', 'the disk under /data on beta is full: it goes on from its reserve until there is room']])
     deepEqual(troubles({ engine: { ...engine, mayVote: false } }), [['alpha', 'its log was damaged: it does not vote until it has caught up']])
     deepEqual(troubles({ engine: { ...engine, leftBehind: ['b'] } }), [['beta', 'it does not keep up: writes do not wait for it, and are on the leader alone until it has them']])
     deepEqual(troubles({ clockAheadMs: -3_600_000 }), [['alpha', "its clock is 3600 s behind the leader's"]])

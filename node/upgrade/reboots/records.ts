@@ -1,0 +1,72 @@
+// What the cluster agrees on about turns to reboot: each machine's request, which is part of its report on upgrades, and one record of whose turn it is.
+// Both lie among the records of upgrades, which guests and witnesses read as well. What cannot be understood counts as none.
+import type { PeerId } from '../../../protocol/base/ids.ts'
+import { upgradePrefix } from '../../../protocol/state/rows.ts'
+import { isObject, parseObject } from '../../peer/records.ts'
+import type { StateReader } from '../../store/types.ts'
+
+export const rebootsKey = `${upgradePrefix}reboots`
+
+/** What a machine says while its system asks for a reboot. */
+export interface RebootRequest {
+  /** Of the boot that is to end. */
+  readonly bootId: string
+  /** Its window, while that is closed. */
+  readonly waitsFor?: string
+  /** Why it could not reboot in its turn. */
+  readonly failure?: string
+}
+
+/** The one machine that may be down now. */
+export interface Turn {
+  readonly peer: PeerId
+  readonly bootId: string
+  /** `draining`: Pods under disruption budgets leave it. `rebooting`: it has leave to go. `returned`: its Pods get time to start. */
+  readonly stage: 'draining' | 'rebooting' | 'returned'
+  /** When the stage began, by the clock of the peer that led. */
+  readonly sinceMs: number
+}
+
+/** A machine's last turn. */
+export interface PastTurn {
+  readonly endedMs: number
+  /** Why it did not reboot. */
+  readonly failure?: string
+}
+
+export interface Reboots {
+  readonly version: 1
+  readonly turn?: Turn
+  readonly past: { readonly [peer: PeerId]: PastTurn }
+  /** For people, by the names of machines: what each does or waits for. */
+  readonly notes: { readonly [name: string]: string }
+}
+
+const textMostChars = 200
+
+/** Guests write some of it, and it is shown on terminals. */
+const text = (value: unknown): string => (typeof value === 'string' ? value.slice(0, textMostChars).replaceAll(/\p{C}/gu, ' ') : '')
+const fields = (value: unknown): readonly (readonly [string, unknown])[] => (isObject(value) ? Object.entries(value) : [])
+const failureIn = (value: unknown): { readonly failure?: string } => (isObject(value) && text(value['failure']) !== '' ? { failure: text(value['failure']) } : {})
+
+/** Reads a request; undefined unless it names a boot. */
+export function requestRecord(value: unknown): RebootRequest | undefined {
+  if (!isObject(value) || text(value['bootId']) === '') return undefined
+  const waitsFor = text(value['waitsFor'])
+  return { bootId: text(value['bootId']), ...(waitsFor === '' ? {} : { waitsFor }), ...failureIn(value) }
+}
+
+function turnRecord(value: unknown): Turn | undefined {
+  if (!isObject(value)) return undefined
+  const stage = (['draining', 'rebooting', 'returned'] as const).find((each) => each === value['stage'])
+  return stage === undefined ? undefined : { peer: text(value['peer']), bootId: text(value['bootId']), stage, sinceMs: Number(value['sinceMs']) }
+}
+
+/** The agreed record; an empty one where nobody has had a turn. */
+export function readReboots(store: Pick<StateReader, 'get'>): Reboots {
+  const value = parseObject(store.get(rebootsKey)?.value)
+  const turn = turnRecord(value?.['turn'])
+  const past = fields(value?.['past']).map(([peer, each]) => [peer, { endedMs: isObject(each) ? Number(each['endedMs']) : 0, ...failureIn(each) }] as const)
+  const notes = fields(value?.['notes']).map(([name, note]) => [name, String(note)] as const)
+  return { version: 1, ...(turn === undefined ? {} : { turn }), past: Object.fromEntries(past), notes: Object.fromEntries(notes) }
+}
