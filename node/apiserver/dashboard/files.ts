@@ -69,7 +69,7 @@ function read(name: string): { readonly contentType: string; readonly text: stri
   }
 }
 
-const importsIn = /\bfrom\s*'([^']+)'/g
+const importsIn = /\}\s*from\s*'([^']+)'/g
 
 export class PageFiles {
   readonly #kept = new Map<string, PageFile>()

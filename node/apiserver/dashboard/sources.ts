@@ -1,16 +1,19 @@
 // Our own TypeScript as browsers run it. One source loses its types and comments and keeps its lines. A source with all that it imports
 // becomes one module: the explanations of `shoal why` are some seventy files, which would come one behind the other and compress badly.
-// That takes no bundler, since the house rules allow only named imports and exports, and no cycles.
+// That takes no bundler, since the house rules allow only named imports and exports, and no cycles. What the entry does not
+// need is left out.
 import { readFileSync } from 'node:fs'
 import { stripTypeScriptTypes } from 'node:module'
 import { dirname, join } from 'node:path'
-import { assert } from '../../../protocol/base/assert.ts'
+import { assert, required } from '../../../protocol/base/assert.ts'
 
 /** Comments that have lines of their own. */
 const comments = /^ *(?:\/\/.*|\/\*\*(?:(?!\*\/)[^])*\*\/) *$/gm
 /** `import { a, b as c } from './d.ts'`, and the same with `export`. */
 const taken = /^(import|export) *\{([^}]*)\} *from *'([^']+)'/gm
-const declared = /^export +(?=(?:const|class|function\*?|async function) +(\w+))/gm
+const declaration = /^(?:export +)?(?:const|let|class|function\*?|async function\*?) +(\w+)/
+/** Only statements at the top of a file begin with a letter in the first column. */
+const beforeStatement = /^(?=[a-z])/im
 
 /** A source as JavaScript, line by line. */
 export function plainSource(file: string): string {
@@ -21,29 +24,86 @@ export function plainSource(file: string): string {
   return code.replaceAll(comments, (comment) => comment.replaceAll(/[^\n]/g, '')).replaceAll(/ +$/gm, '')
 }
 
+/** Where a name of a file comes from. */
+interface Origin {
+  readonly file: string
+  readonly name: string
+}
+
+/** One file, and how much of it is needed. */
+interface Part {
+  readonly imports: ReadonlyMap<string, Origin>
+  /** A statement without a name is always needed. */
+  readonly statements: readonly { readonly name: string | undefined; readonly text: string }[]
+  readonly exports: readonly string[]
+  /** Names that it declares or imports. */
+  readonly needed: Set<string>
+}
+
+function readPart(file: string): Part {
+  const imports = new Map<string, Origin>()
+  const exports: string[] = []
+  const body = plainSource(file).replaceAll(taken, (_, word: string, list: string, from: string) => {
+    assert(from.startsWith('.'), `${file} imports ${from}, which browsers are not given`)
+    for (const entry of list.split(',').map((one) => one.trim()).filter((one) => one !== '')) {
+      const [name = '', alias = name] = entry.split(' as ')
+      imports.set(alias, { file: join(dirname(file), from), name })
+      if (word === 'export') exports.push(alias)
+    }
+    return ''
+  })
+  const statements = body.split(beforeStatement).map((text) => {
+    const name = declaration.exec(text)?.[1]
+    assert(name !== undefined || !/^(import|export)\b/.test(text), `${file} imports or exports in a way that cannot be linked`)
+    if (name !== undefined && text.startsWith('export')) exports.push(name)
+    return { name, text: text.replace(/^export +/, '') }
+  })
+  return { imports, statements, exports, needed: new Set() }
+}
+
+/** The files that the exports of `entry` need. A name counts as needed if it stands as a word in something that is. */
+function neededParts(entry: string): ReadonlyMap<string, Part> {
+  const parts = new Map<string, Part>()
+  const needWords = (file: string, text: string): void => {
+    for (const [word] of text.matchAll(/\w+/g)) need(file, word)
+  }
+  const partOf = (file: string): Part => {
+    const known = parts.get(file)
+    if (known !== undefined) return known
+    const part = readPart(file)
+    parts.set(file, part)
+    for (const { name, text } of part.statements) if (name === undefined) needWords(file, text)
+    return part
+  }
+  function need(file: string, name: string): void {
+    const { imports, statements, needed } = partOf(file)
+    if (needed.has(name)) return
+    needed.add(name)
+    const origin = imports.get(name)
+    if (origin !== undefined) need(origin.file, origin.name)
+    for (const statement of statements) if (statement.name === name) needWords(file, statement.text)
+  }
+  for (const name of partOf(entry).exports) need(entry, name)
+  return parts
+}
+
 /** One module with the exports of `entry`. Each file in it keeps a scope of its own. */
 export function linkedSource(entry: string): string {
-  const parts: string[] = []
-  const known = new Map<string, { readonly variable: string; readonly names: readonly string[] }>()
-  const link = (file: string): NonNullable<ReturnType<typeof known.get>> => {
-    const before = known.get(file)
-    if (before !== undefined) return before
-    const names: string[] = []
-    const body = plainSource(file).replaceAll(taken, (_, word: string, list: string, from: string) => {
-      assert(from.startsWith('.'), `${file} imports ${from}, which browsers are not given`)
-      const wanted = list.split(',').map((name) => name.trim()).filter((name) => name !== '')
-      if (word === 'export') names.push(...wanted)
-      return `const { ${wanted.join(', ').replaceAll(' as ', ': ')} } = ${link(join(dirname(file), from)).variable};`
-    }).replaceAll(declared, (_, name: string) => {
-      names.push(name)
-      return ''
-    })
-    assert(!/^(import|export)\b/m.test(body), `${file} imports or exports in a way that cannot be linked`)
-    const linked = { variable: `$${known.size}`, names }
-    known.set(file, linked)
-    parts.push(`const ${linked.variable} = (() => {\n${body.replaceAll(/\n\s*/g, '\n')}\nreturn { ${names.join(', ')} }\n})();`)
-    return linked
+  const parts = neededParts(entry)
+  const texts: string[] = []
+  const variables = new Map<string, string>()
+  const link = (file: string): string => {
+    const known = variables.get(file)
+    if (known !== undefined) return known
+    const { imports, statements, exports, needed } = required(parts.get(file), 'a file that is needed')
+    const byFile = Map.groupBy([...imports].filter(([alias]) => needed.has(alias)), ([, origin]) => origin.file)
+    const heads = [...byFile].map(([from, names]) => `const { ${names.map(([alias, { name }]) => (alias === name ? name : `${name}: ${alias}`)).join(', ')} } = ${link(from)};\n`)
+    const body = statements.filter(({ name }) => name === undefined || needed.has(name)).map(({ text }) => text).join('')
+    const variable = `$${variables.size}`
+    variables.set(file, variable)
+    texts.push(`const ${variable} = (() => {\n${heads.join('')}${body.replaceAll(/\n\s*/g, '\n')}\nreturn { ${exports.filter((name) => needed.has(name)).join(', ')} }\n})();`)
+    return variable
   }
-  const { variable, names } = link(entry)
-  return `${parts.join('\n')}\nexport const { ${names.join(', ')} } = ${variable}\n`
+  const variable = link(entry)
+  return `${texts.join('\n')}\nexport const { ${parts.get(entry)?.exports.join(', ')} } = ${variable}\n`
 }

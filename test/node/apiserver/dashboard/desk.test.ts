@@ -1,6 +1,9 @@
 // The dashboard's door on a real API server: files with their guards, sessions begun, shown and ended, and what a session's cookie
 // is refused for.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { linkedSource } from '../../../../node/apiserver/dashboard/sources.ts'
 import { WebSocket } from 'ws'
 import { dashboardToken } from '../../../../node/daemon/control/dashboard-access.ts'
 import * as explanations from '../../../../node/objects/why/for-pages.ts'
@@ -55,10 +58,23 @@ describe('apiserver / dashboard / desk', () => {
       const file = files.find(name)
       ok(file !== undefined, name)
       sizeBytes += file.gzipped.length
-      for (const [, found = ''] of Buffer.from(file.bytes).toString().matchAll(/(?:from\s*|import\()'([^']+)'/g)) visit(new URL(found, `https://x/dashboard/${name}`).pathname.slice('/dashboard/'.length))
+      for (const [, found = ''] of Buffer.from(file.bytes).toString().matchAll(/(?:\}\s*from\s*|import\()'([^']+)'/g)) visit(new URL(found, `https://x/dashboard/${name}`).pathname.slice('/dashboard/'.length))
     }
     visit('main.ts')
     ok(sizeBytes < 250 * 1024, String(sizeBytes))
+  })
+
+  it('a linked module has what its entry needs, under whatever name, and nothing else', async () => {
+    const folder = join(fixture.directory, 'linked')
+    mkdirSync(folder)
+    const sources = {
+      'entry.ts': "import { one as first, spare } from './parts.ts'\nexport { two } from './parts.ts'\nexport const sum = (): number => first() + 1\n",
+      'parts.ts': "const table = new Map<string, number>()\nexport const spare = 'left out'\ntable.set('one', 1)\nexport function one(): number {\n  return table.get('one') ?? 0\n}\nexport const two = 2\n",
+    }
+    for (const [name, text] of Object.entries(sources)) writeFileSync(join(folder, name), text)
+    const text = linkedSource(join(folder, 'entry.ts'))
+    const { sum, two } = await import(`data:text/javascript,${encodeURIComponent(text)}`)
+    deepEqual([sum(), two, text.includes('left out')], [2, 2, false])
   })
 
   it('the explanations are one module, which exports what their source does and runs', async () => {
