@@ -32,6 +32,18 @@ const signatureKey = 'signature'
 /** The half of the token that the browser keeps, as the server told it to this page. */
 let said = ''
 
+/** By how much the cluster's clock is ahead of this browser's. */
+let aheadMs = 0
+
+/** The cluster's time: the age of a copy must not depend on the reader's clock. */
+export const clusterNow = (): number => Date.now() + aheadMs
+
+function remember(told: Session): Session {
+  said = told.said
+  aheadMs = Date.parse(told.expires) - told.lifeMs - Date.now()
+  return told
+}
+
 /** The address of another peer's dashboard, signed in there and at the same place. */
 export const wayOver = (address: string): string =>
   `${address}#token=${said}.${localStorage.getItem(signatureKey) ?? ''}&place=${encodeURIComponent(location.hash.slice(1) || '/')}`
@@ -90,17 +102,14 @@ export const session = {
   async show(): Promise<Session> {
     const answer = await request('/dashboard/session')
     if (!answer.ok) throw await refusal(answer)
-    const shown = await answer.json() as Session
-    said = shown.said
-    return shown
+    return remember(await answer.json() as Session)
   },
   async begin(proof: { readonly token: string } | { readonly code: string }): Promise<Session> {
     const answer = await request('/dashboard/session', { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(proof) })
     if (!answer.ok) throw await refusal(answer)
     const begun = await answer.json() as Session & { readonly signature: string }
     localStorage.setItem(signatureKey, begun.signature)
-    said = begun.said
-    return begun
+    return remember(begun)
   },
   async end(): Promise<void> {
     localStorage.removeItem(signatureKey)

@@ -40,7 +40,9 @@ const stuckWords = new Set(['Pending', 'Unschedulable', 'ContainerCreating', 'Po
 /** The state of an object that is known to be broken, whatever it says of itself. */
 export function failing(own: Health | undefined): Health {
   const isTrue = own !== undefined && (own.tone === 'bad' || stuckWords.has(own.word))
-  return { tone: 'bad', word: isTrue ? own.word : 'Failing' }
+  // A claim whose copy is overdue serves its Pods all the same.
+  const otherwise = own?.word === 'Bound' ? 'In trouble' : 'Failing'
+  return { tone: 'bad', word: isTrue ? own.word : otherwise }
 }
 
 /** What an object says of itself, unless it has a trouble. */

@@ -3,12 +3,13 @@
 import { fullResource, World } from '../objects/why/for-pages.ts'
 import type { Item, Kind } from '../objects/why/kinds.ts'
 import type { Query, Source } from '../objects/why/world.ts'
+import { clusterNow } from './api.ts'
 import { wholeCollection } from './collection.ts'
 import { readKinds } from './discovery.ts'
 import { selectedPath } from './objects.ts'
 import type { Item as Listed } from './objects.ts'
 
-export { sitesIn, troublesOf, why, whyAll } from '../objects/why/for-pages.ts'
+export { claimDataOf, sitesIn, troublesOf, volumeRows, why, whyAll } from '../objects/why/for-pages.ts'
 
 /** Changes within this time are explained together. */
 const gatherMs = 500
@@ -48,7 +49,7 @@ export function follow<T>(explain: (world: World) => T, tell: (answer: T) => voi
     }
     timer = undefined
     isWaiting = false
-    const answer = explain(new World({ read, kindOf }, Date.now()))
+    const answer = explain(new World({ read, kindOf }, clusterNow()))
     runWithin(againMs)
     if (isWaiting) return
     for (const [path, end] of subscriptions) {

@@ -72,5 +72,6 @@ export const coresText = (cores: number | undefined): string => (cores === undef
 
 export function bytesText(bytes: number | undefined): string {
   if (bytes === undefined) return '–'
+  if (bytes > 0 && bytes < 2 ** 20) return `${Math.ceil(bytes / 2 ** 10)} KiB`
   return bytes < 2 ** 30 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${numberText(bytes / 2 ** 30)} GiB`
 }

@@ -1,27 +1,11 @@
 // The dashboard in Debian's chromium, on an API server with a small cluster in it: every page and action as a person does them,
 // the rules of accessibility in light and dark, no violation of the content security policy, and names that carry script.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import type { Browser, Page } from 'playwright-core'
 import { BrowserCluster, script } from '../support/browser/cluster.ts'
-import { openPage, startBrowser } from '../support/browser/page.ts'
+import { openPage, startBrowser, violations } from '../support/browser/page.ts'
 import type { View, WatchedPage } from '../support/browser/page.ts'
 import { eventually } from '../support/eventually.ts'
-
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
-
-interface Violation {
-  readonly id: string
-  readonly nodes: readonly { readonly html: string }[]
-}
-
-/** What axe finds wrong with the page, in a line each. Run through the debugger's door, which the page's policy does not close. */
-async function violations(page: Page): Promise<readonly string[]> {
-  await page.evaluate(axe)
-  const found = await page.evaluate('axe.run(document, { resultTypes: ["violations"] }).then(({ violations }) => violations)') as readonly Violation[]
-  return found.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ''}`)
-}
 
 describe('browser / dashboard', () => {
   let cluster: BrowserCluster

@@ -2,10 +2,11 @@
 import { h } from 'preact'
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
+import type { VolumeRow } from '../../objects/why/claim-data.ts'
 import { askDeleteAll, askRestartAll } from '../actions.ts'
 import type { Subject } from '../actions.ts'
 import { useCollection } from '../collection.ts'
-import { judged, troubleOf, useTroubles } from '../explained.ts'
+import { judged, troubleOf, useExplained, useTroubles } from '../explained.ts'
 import type { Troubles } from '../explained.ts'
 import { age, claimHealth, podHealth, progressOf, readyOf, restartsOf, workloadHealth } from '../health.ts'
 import type { Health, Tone } from '../health.ts'
@@ -18,6 +19,7 @@ import { namespaceNow } from '../namespace.ts'
 import { amount, bytesText, coresText, keyOf, limitOf, useUsage } from '../usage.ts'
 import { rowActs } from './acts.ts'
 import { addressOf, portsOf } from './looks.ts'
+import { copyHealth } from './volumes.ts'
 
 export interface PlaceProps {
   /** The words by which the list is narrowed when it is opened. */
@@ -104,24 +106,36 @@ export function Workloads({ filter }: PlaceProps): JSX.Element {
   })
 }
 
+function copyCell(volume: VolumeRow | undefined): JSX.Element | string {
+  return volume === undefined ? '–' : stateCell(copyHealth(volume), volume.complaint)
+}
+
+/** What a volume holds, and below it what its claim has asked for. */
+function sizeCell(heldBytes: number | undefined, asked: string): JSX.Element | string {
+  return heldBytes === undefined ? asked : h('span', null, bytesText(heldBytes), h('br', null), h('small', null, `of ${asked}`))
+}
+
 /** What Pods asked to keep: claims, and the volumes that they have. */
 export function Claims({ filter }: PlaceProps): JSX.Element {
   const now = useNow()
   const claims = useCollection<Claim>(pathOf(kinds.claims, namespaceNow()))
   const troubles = useTroubles('claims', namespaceNow())
+  const volumes = useExplained(`volumes ${namespaceNow()}`, (code, world) => code.volumeRows(world.surveying([namespaceNow()])))
+  const volumeOf = ({ metadata }: Claim): VolumeRow | undefined => volumes?.get(`${metadata.namespace}/${metadata.name}`)
   const healthOf = (claim: Claim): Health => judged(claimHealth(claim), troubleOf(troubles, kinds.claims, claim))
   const sizeOf = ({ spec, status }: Claim): string => status?.capacity?.storage ?? spec?.resources?.requests?.storage ?? '–'
   const columns = useMemo((): readonly Column<Claim>[] => [
     { title: 'Name', lead: true, cell: (claim) => named(kinds.claims, claim), sort: ({ metadata }) => metadata.name },
     { title: 'State', cell: (claim) => stateCell(healthOf(claim), troubleOf(troubles, kinds.claims, claim)), sort: (claim) => rankOf(healthOf(claim)) },
-    { title: 'Volume', wide: true, cell: ({ spec }) => spec?.volumeName ?? '–' },
+    { title: 'Copy', cell: (claim) => copyCell(volumeOf(claim)), sort: (claim) => -(volumeOf(claim)?.copy?.ageMs ?? -1) },
+    { title: 'Node', wide: true, cell: (claim) => volumeOf(claim)?.peer ?? '–', sort: (claim) => volumeOf(claim)?.peer ?? '' },
     { title: 'Class', wide: true, cell: ({ spec }) => spec?.storageClassName ?? '–', sort: ({ spec }) => spec?.storageClassName ?? '' },
-    { title: 'Size', end: true, cell: sizeOf, sort: (claim) => -amount(sizeOf(claim)) },
+    { title: 'Size', end: true, cell: (claim) => sizeCell(volumeOf(claim)?.sizeBytes, sizeOf(claim)), sort: (claim) => -(volumeOf(claim)?.sizeBytes ?? amount(sizeOf(claim))) },
     { title: 'Age', wide: true, end: true, cell: ({ metadata }) => age(metadata.creationTimestamp, now), sort: bornMs },
-  ], [now, troubles])
+  ], [now, troubles, volumes])
   return h(List<Claim>, {
-    filter, place: '/volumes', title: 'Volumes', rows: claims.items, columns, itemOf: itself, layout: 'claims', phonePx: 84, missing: absence(claims, 'volume claims'),
-    toneOf: (claim) => healthOf(claim).tone, words: (claim) => `${healthOf(claim).word} ${claim.spec?.storageClassName ?? ''}`,
+    filter, place: '/volumes', title: 'Volumes', rows: claims.items, columns, itemOf: itself, layout: 'claims', phonePx: 104, missing: absence(claims, 'volume claims'),
+    toneOf: (claim) => healthOf(claim).tone, words: (claim) => `${healthOf(claim).word} ${claim.spec?.storageClassName ?? ''} ${volumeOf(claim)?.peer ?? ''}`,
   })
 }
 

@@ -18,6 +18,7 @@ import type { RevisionsProps } from './revisions.ts'
 import { Single } from './single.ts'
 import type { Look, Tab } from './single.ts'
 import { PastUse } from './use.ts'
+import { ClaimCards } from './volumes.ts'
 
 /** More Pods than these are counted, not shown. */
 const mostPods = 50
@@ -50,11 +51,13 @@ interface OverviewProps {
   readonly facts: readonly Fact[]
   readonly conditions?: Parameters<typeof conditionsCard>[0]
   readonly pods?: PodsOfProps
+  /** What stands between the facts and the Pods. */
+  readonly more?: JSX.Element
 }
 
-function Overview({ item, facts, conditions, pods }: OverviewProps): JSX.Element {
+function Overview({ item, facts, conditions, pods, more }: OverviewProps): JSX.Element {
   const now = useNow()
-  return h('div', { class: 'stack' }, factsList([...facts, ['Age', age(item.metadata.creationTimestamp, now)]]), pods === undefined ? undefined : h(PodsOf, pods), conditionsCard(conditions), markings(item))
+  return h('div', { class: 'stack' }, factsList([...facts, ['Age', age(item.metadata.creationTimestamp, now)]]), more, pods === undefined ? undefined : h(PodsOf, pods), conditionsCard(conditions), markings(item))
 }
 
 const labelled = (namespace: string | undefined, selector: string): string => `${pathOf(kinds.pods, namespace)}?labelSelector=${encodeURIComponent(selector)}`
@@ -118,7 +121,7 @@ const serviceLook: Look<Service> = {
 const claimLook: Look<Claim> = {
   kind: kinds.claims, health: claimHealth,
   overview: (claim) => h(Overview, {
-    item: claim, conditions: claim.status?.conditions ?? [],
+    item: claim, conditions: claim.status?.conditions ?? [], more: h(ClaimCards, { claim }),
     facts: [['Size', claim.status?.capacity?.storage ?? claim.spec?.resources?.requests?.storage ?? '–'], ['Class', claim.spec?.storageClassName ?? '–'], ['Volume', claim.spec?.volumeName ?? 'none yet']],
     pods: { path: pathOf(kinds.pods, claim.metadata.namespace), keep: ({ spec }) => spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim.metadata.name) === true },
   }),

@@ -1,13 +1,20 @@
-// Why a volume claim cannot be used: its class, its volume, the Node that has the volume, or the Pods that keep it from going. Pure.
+// Why a volume claim cannot be used: its class, its volume, the Node that has the volume, or the Pods that keep it from going; and
+// what is wrong with its copies. Pure.
 import type { PersistentVolumeClaim, Pod } from '../generated/core-v1.ts'
 import type { StorageClass } from '../generated/storage-v1.ts'
 import { isPodTerminal } from '../pods/lifecycle.ts'
 import { isUnreachable } from '../pods/tolerations.ts'
 import { claimsOf } from '../volumes/claims.ts'
 import { defaultClassOf, ownProvisioner, ownRefusal } from '../volumes/classes.ts'
+import { newestCopy } from '../volumes/copies/copies.ts'
 import { classNameOf, homeOf, isDelayed, selectedNodeOf } from '../volumes/matching.ts'
+import { copyComplaint, copyStatusOf } from '../volumes/overview.ts'
+import { ageWords } from '../volumes/replacing/choices.ts'
+import { progressOf } from '../volumes/replacing/progress.ts'
+import { requestOf } from '../volumes/replacing/request.ts'
 import { broken, hasLasted, note, subjectOf, waiting } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
+import { ownVolumeOf } from './claim-data.ts'
 import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
 import { longestUnreadyMs } from './limits.ts'
@@ -52,11 +59,27 @@ function pendingCause(claim: PersistentVolumeClaim, world: World): Cause {
 function homeCauses({ metadata, spec }: PersistentVolumeClaim, world: World): readonly Cause[] {
   const volume = ifThere(world.get(kinds.volumes, '', spec?.volumeName ?? ''))
   const home = volume === undefined ? undefined : homeOf(volume)
-  if (home === undefined) return []
+  if (volume === undefined || home === undefined) return []
   const node = world.get(kinds.nodes, '', home)
   if (node === 'hidden' || (node !== 'missing' && !isUnreachable(node))) return []
-  const remedy = `Bring that machine back. To give up the data and begin empty elsewhere: shoal volume abandon ${metadata.namespace}/${metadata.name}`
+  const key = `${metadata.namespace}/${metadata.name}`
+  const copy = newestCopy(volume)
+  const otherwise = copy === undefined
+    ? `To give up the data and begin empty elsewhere: shoal volume abandon ${key}`
+    : `Or start on another one from the copy of ${ageWords(copy.at, world.nowMs)} ago: \`shoal volume recover ${key}\``
+  const remedy = `Bring that machine back. ${otherwise}`
   return [{ ...broken(`Its volume lies on the Node ${home}, which is gone`, remedy), behind: node === 'missing' ? [] : [whyNode(node, world)] }]
+}
+
+/** Pods run whatever becomes of the copies. */
+function copyCauses(claim: PersistentVolumeClaim, world: World): readonly Cause[] {
+  const volume = ownVolumeOf(claim, world)
+  const copy = volume === undefined ? undefined : copyStatusOf(volume, world.nowMs)
+  const complaint = copyComplaint(copy)
+  if (complaint === undefined) return copy?.lack === undefined ? [] : [note(`It has fewer copies than it asks for: ${copy.lack}`)]
+  const what = complaint.charAt(0).toUpperCase() + complaint.slice(1)
+  const remedy = 'Shoal tries again by itself. `shoal doctor` says whether the machines reach each other.'
+  return [copy?.isOverdue === true ? broken(what, remedy) : waiting(what, remedy)]
 }
 
 function causesOf(claim: PersistentVolumeClaim, world: World): readonly Cause[] {
@@ -66,12 +89,19 @@ function causesOf(claim: PersistentVolumeClaim, world: World): readonly Cause[] 
     return [users.length === 0 ? held : { ...held, figures: [`It is used by ${listed(users)}.`] }]
   }
   if (claim.status?.phase === 'Lost') return [broken(`Its PersistentVolume ${claim.spec?.volumeName} is gone`, 'Restore the volume from a backup, or delete the claim and make it anew, empty.')]
+  if (requestOf(claim) !== undefined) return [{ ...waiting('It gets another volume'), figures: [progressOf(claim)?.message ?? 'That has just been asked for.'] }]
   return claim.status?.phase === 'Bound' ? homeCauses(claim, world) : [pendingCause(claim, world)]
 }
 
-/** A claim by itself. */
-export function whyClaim(claim: PersistentVolumeClaim, world: World): Answer {
+/** A claim as far as its Pods depend on it. */
+export function whyClaimUnusable(claim: PersistentVolumeClaim, world: World): Answer {
   const { spec, status } = claim
   const well = status?.phase === 'Bound' ? `It is bound to the volume ${spec?.volumeName} of ${status.capacity?.['storage'] ?? 'unknown size'}.` : 'Nothing is wrong with it.'
   return { subject: subjectOf(kinds.claims, claim), causes: causesOf(claim, world), well }
+}
+
+/** A claim by itself. Of a machine that is gone no copies are expected. */
+export function whyClaim(claim: PersistentVolumeClaim, world: World): Answer {
+  const answer = whyClaimUnusable(claim, world)
+  return answer.causes.length > 0 ? answer : { ...answer, causes: copyCauses(claim, world) }
 }

@@ -6,6 +6,7 @@ import { whyService } from './service.ts'
 import { whyEach, whyEachPod, whyWorkloads } from './troubles.ts'
 import type { World } from './world.ts'
 
+export { claimDataOf, volumeRows } from './claim-data.ts'
 export { fullResource } from './kinds.ts'
 export { whyAll } from './namespace.ts'
 export { sitesIn } from './sites.ts'

@@ -6,7 +6,7 @@ import { whyPod as ownCauses } from '../pods/why.ts'
 import { claimsOf } from '../volumes/claims.ts'
 import { broken, hasLasted, isWell, leadingTo, subjectOf, waiting } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
-import { whyClaim } from './claim.ts'
+import { whyClaimUnusable } from './claim.ts'
 import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
 import { longestDeletionMs, longestSettlingMs, longestStartMs, longestUnreadyMs, mostPodsExplained, recentRestartMs } from './limits.ts'
@@ -24,7 +24,7 @@ function claimCauses(pod: Pod, world: World): readonly Cause[] {
     const claim = world.get(kinds.claims, pod.metadata.namespace ?? '', name)
     if (claim === 'hidden') return []
     if (claim === 'missing') return [isEphemeral ? waiting(`Its volume claim ${name} is being made`) : broken(`Its volume claim ${name} does not exist`, 'Create it, or correct claimName.')]
-    const answer = whyClaim(claim, world)
+    const answer = whyClaimUnusable(claim, world)
     return isWell(answer) ? [] : [leadingTo(`It waits for its volume claim ${name}`, [answer])]
   })
 }

@@ -15,6 +15,7 @@ import { purgeOn } from '../../../node/daemon/volumes/purging.ts'
 import { Reclaimer } from '../../../node/kubelet/volumes/reclaimer.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../../node/objects/generated/core-v1.ts'
 import { folderReportOf, keptOn, purgeKeyOf } from '../../../node/objects/volumes/deleted.ts'
+import { requestOf } from '../../../node/objects/volumes/replacing/request.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { resources } from '../../../node/resources/registry.ts'
 import { Journal } from '../../../node/store/journal/journal.ts'
@@ -179,7 +180,9 @@ describe('undo / claim data', function () {
     const refused = await undo({ what })
     deepEqual([refused.steps, refused.conflicts.map(({ why }) => why), await volumeNamed(volume)], [[], ['it was made again without its data, which is still kept'], undefined])
     match(claimSteps(await undo({ what }, true)).join(), new RegExp(`^change data: with its data.*${other} is set aside$`))
-    equal((await volumeNamed(volume))?.spec?.claimRef?.uid, (await bound('data')).metadata.uid)
+    // The rest takes a scheduler: see test/e2e/unattended/deleted-volumes.long.test.ts.
+    const claim = await bound('data')
+    deepEqual([requestOf(claim)?.source, (await volumeNamed(volume))?.spec?.claimRef?.uid], [volume, claim.metadata.uid])
   })
 
   it('goes on where it broke off between a claim and its volume', async () => {

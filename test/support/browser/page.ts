@@ -1,4 +1,6 @@
 // Debian's chromium, headless, on the dashboard of a fixture: a page that keeps what the browser complained about.
+import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { chromium } from 'playwright-core'
 import type { Browser, BrowserContext, Page } from 'playwright-core'
 
@@ -30,4 +32,18 @@ export async function openPage(browser: Browser, { width = 1280, height = 800, d
     if (message.type() === 'error' && !message.text().startsWith('Failed to load resource')) complaints.push(message.text())
   })
   return { page, context, complaints }
+}
+
+const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
+
+interface Violation {
+  readonly id: string
+  readonly nodes: readonly { readonly html: string }[]
+}
+
+/** What axe finds wrong with the page, in a line each. Run through the debugger's door, which the page's policy does not close. */
+export async function violations(page: Page): Promise<readonly string[]> {
+  await page.evaluate(axe)
+  const found = await page.evaluate('axe.run(document, { resultTypes: ["violations"] }).then(({ violations }) => violations)') as readonly Violation[]
+  return found.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ''}`)
 }
