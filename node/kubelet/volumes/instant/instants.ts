@@ -63,7 +63,7 @@ export class Instants implements VolumeInstants {
   readonly #turns = new InOrder()
   readonly #stopping = new AbortController()
   #mayHaveFolders = true
-  #sweeping: Promise<void> | undefined
+  #isSweeping = false
 
   constructor(deps: InstantsDeps, { volumesDirectory, wardenDirectory }: InstantsOptions) {
     this.#deps = deps
@@ -104,10 +104,11 @@ export class Instants implements VolumeInstants {
 
   /** Begins to remove what was kept for volumes that are gone, and what a daemon left that was killed. It costs nothing while nothing is kept. */
   sweep(): void {
-    if (!this.#mayHaveFolders) return
-    this.#sweeping ??= this.#sweep()
+    if (!this.#mayHaveFolders || this.#isSweeping) return
+    this.#isSweeping = true
+    void this.#sweep()
       .catch((error: unknown) => this.#deps.logger.warn('a staging folder that nobody needs could not be removed', { error }))
-      .finally(() => { this.#sweeping = undefined })
+      .finally(() => { this.#isSweeping = false })
   }
 
   /** Gives up the instants that are being taken, and resolves when no Pod is frozen. */

@@ -28,4 +28,4 @@ function answer(step: string): Answer {
   }
 }
 
-for await (const step of createInterface({ input: process.stdin })) process.stdout.write(`\n${JSON.stringify(answer(step))}\n\0`)
+for await (const step of createInterface({ input: process.stdin })) process.stdout.write(`\n${JSON.stringify(answer(step))}\nanswered.\n`)

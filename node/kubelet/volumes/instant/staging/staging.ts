@@ -40,7 +40,7 @@ export class Staging {
   constructor(volumesDirectory: string, volume: string) {
     this.#volume = volume
     const args = ['--mount', '--propagation', 'slave', 'sh', '-c', withoutLinks, 'sh', volumesDirectory, volume, process.execPath, stager]
-    this.#program = new Dialogue({ file: 'unshare', args, mark: new RegExp('\n\0$') })
+    this.#program = new Dialogue({ file: 'unshare', args, mark: /\nanswered\.\n$/ })
   }
 
   /** Makes passes while they get shorter. `onPass` is told before each. True if the last found nothing to do, so that no freeze is needed. */

@@ -14,6 +14,7 @@ import { agreedCount, writer } from '../../../../support/instant/counters.ts'
 import { digestOf } from '../../../../support/instant/differences.ts'
 
 const idle = ['sh', '-c', 'echo; exec sleep 1000']
+const namesIn = (folder: string): readonly string[] => readdirSync(folder)
 
 describe('kubelet / volumes / instant / instants', () => {
   const programs = process.env['PATH']
@@ -55,9 +56,9 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
   })
 
   it('keep a staging folder only for who repeats them, until that is forgotten or the volume is gone', async () => {
-    await seen(readdirSync, {})
+    await seen(namesIn, {})
     deepEqual(kept(), [])
-    await seen(readdirSync)
+    await seen(namesIn)
     bench.restart()
     mkdirSync(join(bench.volumesDirectory, '.instants/folders/left-by-a-killed-daemon'))
     bench.instants.sweep()
@@ -67,7 +68,7 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
       bench.instants.sweep()
       return kept().length === 0
     })
-    deepEqual(await seen(readdirSync), [])
+    deepEqual(await seen(namesIn), [])
   })
 
   it('come after the hook, and not at all if that fails, hangs or has no container', async () => {
@@ -78,18 +79,18 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
       return Promise.resolve({ exitCode: 0, stdout: Buffer.of(), stderr: Buffer.of() })
     }
     equal(await seen((instant) => readFileSync(join(instant, 'dumped'), 'utf8'), { hook }), 'dump')
-    await rejects(seen(readdirSync, { hook: { ...hook, container: 'other' } }), /its hook is for the container other, which none of its Pods has/)
+    await rejects(seen(namesIn, { hook: { ...hook, container: 'other' } }), /its hook is for the container other, which none of its Pods has/)
     bench.exec = () => Promise.resolve({ exitCode: 2, stdout: Buffer.of(), stderr: Buffer.from('no such role\n') })
-    await rejects(seen(readdirSync, { hook }), /its hook in the container main of the Pod db-0 ended with status 2: no such role$/)
+    await rejects(seen(namesIn, { hook }), /its hook in the container main of the Pod db-0 ended with status 2: no such role$/)
     bench.exec = () => Promise.reject(runtimeError.make({ call: 'ExecSync', notFound: false, reason: 'timeout', isLate: true }))
-    await rejects(seen(readdirSync, { hook }), /its hook .* did not end within 3 s/)
+    await rejects(seen(namesIn, { hook }), /its hook .* did not end within 3 s/)
   })
 
   it('never fill the disk: they say what is missing, or warn who accepts the files as they change', async () => {
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=10m', 'tmpfs', bench.volumesDirectory])
     mkdirSync(volume)
     writeFileSync(join(volume, 'large'), Buffer.alloc(4.5 * 1024 * 1024, 1))
-    await rejects(seen(readdirSync), /its staging folder needs 5 MiB more, the disk has 5 MiB, and 15 % of it stay free: make room/)
+    await rejects(seen(namesIn), /its staging folder needs 5 MiB more, the disk has 5 MiB, and 15 % of it stay free: make room/)
     deepEqual(kept(), [])
     equal(await seen((instant) => instant, { acceptsLive: true }), volume)
     match(bench.events.join(), /^NotOneInstant: its files are read one after the other, .* needs 5 MiB more/)
@@ -100,7 +101,7 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
     for (const program of ['cp', 'rm', 'sync']) symlinkSync(`/bin/${program}`, join(folder, 'bin', program))
     process.env['PATH'] = join(folder, 'bin')
     writeFileSync(join(volume, 'data'), '')
-    await rejects(seen(readdirSync), /this machine has no rsync: install it there \(apt install rsync\)/)
+    await rejects(seen(namesIn), /this machine has no rsync: install it there \(apt install rsync\)/)
     await bench.instants.copyTo('v', join(bench.volumesDirectory, 'snapshot'))
     deepEqual([existsSync(join(bench.volumesDirectory, 'snapshot/data')), bench.events.length], [true, 1])
   })
