@@ -161,7 +161,7 @@ class NodeKubelet implements Kubelet {
       ...deps, client: this.#client, recorder: this.#recorder, ready: () => this.#volumes.ready(), groupOf: (pod) => this.#cgroups.groupOf(pod),
       pods: () => this.#pods.whenSynced().then(() => [...this.#workers.values()].map(({ pod }) => pod)),
     }, options)
-    this.#volumes = new Volumes({ ...deps, instants: this.instants, tokens: this.#tokens, csi: this.#csi, node }, {
+    this.#volumes = new Volumes({ ...deps, instants: this.instants, recorder: this.#recorder, tokens: this.#tokens, csi: this.#csi, node }, {
       ...options, podsDirectory,
       peerData: options.peerData === undefined ? undefined : { ...options.peerData, coverDirectory: join(options.dataDirectory, 'empty') },
     })
@@ -307,7 +307,7 @@ class NodeKubelet implements Kubelet {
   #makeStarter(machine: Machine): Starter {
     const options = this.#options
     return new Starter({
-      ...this.#deps,
+      ...this.#deps, freezer: this.instants.freezer,
       images: this.#images,
       volumes: this.#volumes,
       podCgroups: this.#pressure,
@@ -381,7 +381,7 @@ class NodeKubelet implements Kubelet {
   #startWorker(pod: Pod): void {
     const { uid } = identityOf(pod)
     const worker = new PodWorker({
-      ...this.#deps,
+      ...this.#deps, freezer: this.instants.freezer,
       client: this.#client,
       recorder: this.#recorder,
       starter: required(this.#starter, 'the starter'),
