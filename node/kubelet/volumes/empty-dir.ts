@@ -2,12 +2,12 @@
 import { chmod, chown, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Volume } from '../../objects/generated/core-v1.ts'
-import { quantity, quantityUnits } from '../../objects/quantity.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { volumeFailed } from '../errors.ts'
+import { memoryFolderBytes } from '../spec/resources.ts'
 import { identityOf, specOf } from '../view.ts'
 import { isMountPoint, removeFolder } from './mount-table.ts'
-import type { PodVolume, VolumeKind, VolumeKindDeps } from './types.ts'
+import type { PodVolume, VolumeContext, VolumeKind, VolumeKindDeps } from './types.ts'
 
 const emptyFolders = (podDirectory: string): string => join(podDirectory, 'volumes', 'kubernetes.io~empty-dir')
 
@@ -20,17 +20,17 @@ export function emptyDirKind({ podDirectory }: VolumeKindDeps): VolumeKind {
     isReadOnly: false,
     isApart: true,
     serves: ({ volume, persistent }) => persistent === undefined && volume.emptyDir !== undefined,
-    setUp: (wanted) => makeEmpty(wanted, emptyFolder(podDirectory(identityOf(wanted.pod).uid), wanted.volume.name)),
+    setUp: (wanted, context) => makeEmpty(wanted, context, emptyFolder(podDirectory(identityOf(wanted.pod).uid), wanted.volume.name)),
     tearDown: (podUid) => removeFolder(emptyFolders(podDirectory(podUid))),
   }
 }
 
-async function makeEmpty({ pod, volume }: PodVolume, folder: string): Promise<string> {
+async function makeEmpty({ pod, volume }: PodVolume, { allocatable }: VolumeContext, folder: string): Promise<string> {
   const medium = volume.emptyDir?.medium ?? ''
   if (medium !== '' && medium !== 'Memory') throw volumeFailed.make({ volume: volume.name, reason: `an emptyDir in ${medium} is not supported on this node: set medium to Memory, or leave it out` })
   const made = await mkdir(folder, { recursive: true })
   const isToMount = medium === 'Memory' && !(await isMountPoint(folder))
-  if (isToMount) await mountMemory(volume, folder)
+  if (isToMount) await mountMemory(volume, folder, memoryFolderBytes(pod, volume, allocatable))
   // Only while it is new: afterwards its containers decide who may use it.
   if (made !== undefined || isToMount) {
     const group = specOf(pod).securityContext?.fsGroup
@@ -40,9 +40,8 @@ async function makeEmpty({ pod, volume }: PodVolume, folder: string): Promise<st
   return folder
 }
 
-async function mountMemory(volume: Volume, folder: string): Promise<void> {
-  const limit = volume.emptyDir?.sizeLimit
-  const options = limit === undefined ? [] : ['-o', `size=${quantityUnits(quantity(limit))}`]
+async function mountMemory(volume: Volume, folder: string, sizeBytes: number): Promise<void> {
+  const options = sizeBytes === Infinity ? [] : ['-o', `size=${sizeBytes}`]
   const result = await runCommand('mount', ['-t', 'tmpfs', ...options, 'tmpfs', folder], { timeoutMs: 10_000 })
   if (result.status !== 0) throw volumeFailed.make({ volume: volume.name, reason: `cannot mount a tmpfs: ${result.stderr.trim()}` })
 }
