@@ -27,6 +27,7 @@ import { claimResize, claimWarnings, defaultStorageClass } from './storage-class
 import { teamSettings } from './team-settings.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
 import { copySettings } from './volumes/copy-settings.ts'
+import { replaceRequests } from './volumes/replace-requests.ts'
 
 /** They see an object a second time if a webhook or a policy has changed it. */
 const plugins: readonly AdmissionPlugin[] = [
@@ -39,7 +40,7 @@ const guards: readonly AdmissionPlugin[] = [limitRanger, nodeRestriction, oneDef
 
 /** Those that only judge, and see the object as it would be stored. */
 const judges: readonly AdmissionPlugin[] = [
-  teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, ingressWarnings, claimWarnings, serviceRanges, deviceClaims, copySettings,
+  teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, ingressWarnings, claimWarnings, serviceRanges, deviceClaims, copySettings, replaceRequests,
 ]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */

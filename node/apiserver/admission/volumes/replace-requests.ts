@@ -1,0 +1,25 @@
+// Checks a claim's request for another volume where it is written. The controller says on the claim why one fails; this is for those that
+// it would never see.
+import { objectIn, stringIn } from '../../../objects/access.ts'
+import type { JsonObject } from '../../../objects/json.ts'
+import { copiesLevel } from '../../../objects/volumes/copies/settings.ts'
+import { replaceOn, replaceVolume, replaceWith } from '../../../objects/volumes/replacing/annotations.ts'
+import { noEffect } from '../../../resources/no-effect.ts'
+import { forbidden } from '../../status.ts'
+import type { AdmissionPlugin } from '../types.ts'
+
+export const replaceRequests: AdmissionPlugin = {
+  name: 'ReplaceRequests',
+  handles: ({ operation, definition, subresource }) =>
+    operation === 'update' && subresource === '' && definition.group === '' && definition.resource === 'persistentvolumeclaims',
+  admit: ({ definition, name, object, old, warn }, world) => {
+    const said = (claim: JsonObject | undefined, annotation: string): string => stringIn(objectIn(claim, 'metadata', 'annotations'), annotation)
+    const written = [replaceVolume, replaceWith, replaceOn].find((one) => said(object, one) !== '' && said(object, one) !== said(old, one))
+    if (written === undefined) return object
+    if (world.featureLevel() < copiesLevel) throw forbidden(definition, name, 'a claim gets another volume only when all peers run a Shoal that can do that: see `shoal upgrade`')
+    const volume = stringIn(object, 'spec', 'volumeName')
+    const why = volume === '' ? 'the claim has no volume yet' : `${replaceVolume} must name the volume that the claim has, ${volume}`
+    if (volume === '' || said(object, replaceVolume) !== volume) warn(noEffect(`metadata.annotations[${written}]`, why))
+    return object
+  },
+}

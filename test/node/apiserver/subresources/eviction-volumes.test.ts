@@ -1,0 +1,77 @@
+// What a drain does about volumes, and the one change of a claim's volume that the API lets through.
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { type Client, createClient } from '../../../../node/client/client.ts'
+import { nodes, persistentVolumeClaims, persistentVolumes, pods } from '../../../../node/client/resource-types.ts'
+import { assignmentAnnotation } from '../../../../node/objects/volumes/copies/assignment.ts'
+import { storedText } from '../../../../node/objects/volumes/copies/stored.ts'
+import { notAsking, requestOf } from '../../../../node/objects/volumes/replacing/request.ts'
+import { ApiFixture } from '../../../support/api-fixture.ts'
+import { makeClaim, makeUser, makeVolume, onNode } from '../../../support/volume-fixtures.ts'
+
+describe('apiserver / subresources / eviction of Pods with volumes', () => {
+  let fixture: ApiFixture
+  let client: Client
+  before(async () => {
+    fixture = await ApiFixture.start()
+    client = createClient(fixture.transport())
+  })
+  after(() => fixture.stop())
+
+  /** A Node, a volume, a claim and a Pod, all of this name. */
+  async function make(name: string, { isCordoned = true, hasCopies = true, ofNode = {} } = {}): Promise<void> {
+    const anew = { name, uid: undefined, resourceVersion: undefined }
+    const annotations = hasCopies ? { [assignmentAnnotation]: storedText({ key: '0123456789abcdef', everyMs: 10_000 }) } : {}
+    await client.resource(nodes).create({ metadata: { name, annotations: ofNode }, spec: { unschedulable: isCordoned } })
+    await client.resource(persistentVolumes).create(makeVolume(name, { nodeAffinity: onNode(name), local: { path: '/v' } }, { ...anew, annotations }))
+    await client.resource(persistentVolumeClaims).create(makeClaim({ volumeName: name }, anew))
+    await client.resource(pods).create({ ...makeUser(name, name), metadata: { name, namespace: 'default' } })
+  }
+  const evict = (name: string, deleteOptions = {}): Promise<unknown> => client.resource(pods).post(name, 'default', 'eviction', { metadata: { name }, deleteOptions })
+  const request = async (name: string) => requestOf(await client.resource(persistentVolumeClaims).get(name, 'default'))
+  const patchClaim = (name: string, patch: object) => client.resource(persistentVolumeClaims).patch(name, 'default', patch)
+
+  it('asks for the move, and waits until the volume is ready for its last pass', async () => {
+    await make('moves')
+    await evict('moves', { dryRun: ['All'] })
+    equal(await request('moves'), undefined)
+    for (const _ of ['first', 'again']) await rejects(evict('moves'), { code: 429, message: /The Pod runs on while its volumes move to another peer \(claim moves/ })
+    deepEqual(await request('moves'), { volume: 'moves', source: 'current', peer: undefined, because: 'drain' })
+    await client.resource(persistentVolumes).patch('moves', undefined, { metadata: { annotations: { 'shoal.dev/replaced-by': 'next' } } })
+    await evict('moves')
+  })
+
+  it('goes on without the move if that has failed', async () => {
+    await make('fails')
+    await rejects(evict('fails'), { code: 429 })
+    const at = (await client.resource(pods).get('fails', 'default')).metadata.creationTimestamp
+    await patchClaim('fails', { metadata: { annotations: { ...notAsking, 'shoal.dev/replace-progress': storedText({ state: 'failed', attempt: '1', at }) } } })
+    await evict('fails')
+    equal(await request('fails'), undefined)
+  })
+
+  it('moves nothing without a cordon, without copies, or off a machine that is back soon', async () => {
+    const cases = { open: { isCordoned: false }, plain: { hasCopies: false }, reboots: { ofNode: { 'shoal.dev/keep-volumes': 'true' } } }
+    for (const [name, how] of Object.entries(cases)) {
+      await make(name, how)
+      await evict(name)
+      equal(await request(name), undefined, name)
+    }
+  })
+
+  it('a request that names another volume than the claim has is warned of', async () => {
+    await make('typo')
+    const { headers } = await fixture.http('PATCH', '/api/v1/namespaces/default/persistentvolumeclaims/typo', {
+      headers: { 'content-type': 'application/merge-patch+json' }, body: JSON.stringify({ metadata: { annotations: { 'shoal.dev/replace-with': 'newest' } } }),
+    })
+    match(String(headers['warning']), /replace-volume must name the volume that the claim has, typo/)
+  })
+
+  it('a claim gets another volume only if it has asked for that, in a write that names the one before', async () => {
+    await make('bound')
+    const other = { metadata: { annotations: { 'shoal.dev/previous-volume': 'bound' } }, spec: { volumeName: 'other' } }
+    await rejects(patchClaim('bound', other), /spec is immutable/)
+    await patchClaim('bound', { metadata: { annotations: { 'shoal.dev/replace-volume': 'bound' } } })
+    await rejects(patchClaim('bound', { spec: other.spec }), /spec is immutable/)
+    match((await patchClaim('bound', other)).spec?.volumeName ?? '', /other/)
+  })
+})
