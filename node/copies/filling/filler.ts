@@ -18,8 +18,7 @@ import { filling, replaces } from '../../objects/volumes/replacing/annotations.t
 import { instantOf } from '../../objects/volumes/replacing/choices.ts'
 import { type Filling, fillingAnnotation, fillingOf, orderOf } from '../../objects/volumes/replacing/filling.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
-import type { Repositories } from '../repositories.ts'
-import { unpack, type VolumeFolders } from './unpacking.ts'
+import { unpack, type Unpacking, type VolumeFolders } from './unpacking.ts'
 
 /** The copies of one instant are tried so often, with a pause between, before an older instant is: a holder may only restart. */
 const triesOfInstant = 3
@@ -35,8 +34,8 @@ export interface FillerDeps {
   readonly client: Client
   readonly clock: Clock
   readonly logger: Logger
-  readonly recorder: EventRecorder
-  readonly repositories: Pick<Repositories, 'open'>
+  readonly recorder: Pick<EventRecorder, 'event'>
+  readonly repositories: { open(volume: string, copy: Copy, signal: AbortSignal): Promise<Pick<Unpacking, 'restic'>> }
   readonly folders: VolumeFolders
   readonly volumesDirectory: string
   /** The volumes, as this machine knows them. */

@@ -19,8 +19,8 @@ import type { VolumeKind, VolumeKindDeps } from './types.ts'
 export const ownFolder = (volumesDirectory: string, volume: PersistentVolume): string => join(volumesDirectory, volume.metadata.name ?? '')
 
 /** Makes the kind of volumes that Shoal provides. */
-export function localPathKind({ folders, contents }: VolumeKindDeps): VolumeKind {
-  const ownership = new GroupOwnership()
+export function localPathKind({ folders, contents, recorder }: VolumeKindDeps): VolumeKind {
+  const ownership = new GroupOwnership(recorder)
   return {
     isReadOnly: false,
     isApart: true,
@@ -30,10 +30,10 @@ export function localPathKind({ folders, contents }: VolumeKindDeps): VolumeKind
       const folder = ownFolder(folders.volumesDirectory, own)
       if (contents.isReplacing(own.metadata.name ?? '')) throw volumeFailed.make({ volume: volume.name, reason: 'its content is being restored from an archive' })
       if (isToBeCopied(own)) throw volumeFailed.make({ volume: volume.name, reason: `its content is still being copied from ${own.metadata.annotations?.[copyOf]}` })
-      const unseen = failedTo(volume.name, 'look at its folder')
-      const refusal = whyClosedTo(pod, own) ?? await takeBack(folders.volumesDirectory, own).catch(unseen) ?? await whyLost(own, folder).catch(unseen)
+      const failed = failedTo(volume.name, 'make its folder')
+      const refusal = whyClosedTo(pod, own) ?? await takeBack(folders.volumesDirectory, own).catch(failed) ?? await whyLost(own, folder).catch(failed)
       if (refusal !== undefined) throw volumeFailed.make({ volume: volume.name, reason: refusal })
-      await makeFolder(folder).catch(failedTo(volume.name, 'make its folder'))
+      await makeFolder(folder).catch(failed)
       await ownership.give(pod, volume.name, folder)
       return folder
     },

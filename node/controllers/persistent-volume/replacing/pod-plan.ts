@@ -7,7 +7,9 @@ import { requestOf } from '../../../objects/volumes/replacing/request.ts'
 /** `release`: no move is left that its drain waits for. `end`: it was sent to the peer of a volume that its claim has no more, and would wait for ever. */
 export function planPod(pod: Pod, claims: readonly PersistentVolumeClaim[]): 'release' | 'end' | undefined {
   const { finalizers = [], creationTimestamp = '', deletionTimestamp } = pod.metadata
-  if (finalizers.includes(moveFinalizer) && claims.every((claim) => requestOf(claim) === undefined)) return 'release'
+  // A claim that is being deleted waits for the Pod.
+  const isMoving = (claim: PersistentVolumeClaim): boolean => requestOf(claim) !== undefined && claim.metadata.deletionTimestamp === undefined
+  if (finalizers.includes(moveFinalizer) && !claims.some(isMoving)) return 'release'
   if (deletionTimestamp !== undefined || (pod.status?.phase ?? 'Pending') !== 'Pending') return undefined
   const isAstray = (claim: PersistentVolumeClaim): boolean => {
     const progress = progressOf(claim)

@@ -12,6 +12,11 @@ import { volumeFor } from '../provisioning.ts'
 import { warn } from '../types.ts'
 import type { Attempt, ReplacingPlan, Sibling } from './types.ts'
 
+const messageMostChars = 1000
+
+/** What a guest has said is part of some messages, which end up on people's terminals. */
+const tamed = (text: string): string => text.replace(/\p{Cc}+/gu, ' ').slice(0, messageMostChars)
+
 /** Whether containers of the Pod may run. One whose kubelet has had its last word may still be held by a finalizer. */
 export function mayRun(pod: Pod): boolean {
   const isOver = pod.metadata.deletionTimestamp !== undefined && pod.metadata.deletionGracePeriodSeconds === 0
@@ -25,13 +30,14 @@ export function successorOf({ claim, meant }: Sibling): PersistentVolume | undef
 }
 
 /** There is nothing to do but wait for this. */
-export function waiting({ progress }: Attempt, message: string): ReplacingPlan {
+export function waiting({ progress }: Attempt, text: string): ReplacingPlan {
+  const message = tamed(text)
   return progress.message === message ? {} : { step: { kind: 'claim', annotations: progressAnnotation({ ...progress, message }) } }
 }
 
 /** The attempt ends, and the claim keeps its volume. */
 export function failing({ progress, request, nowMs }: Attempt, reason: string): ReplacingPlan {
-  const message = `The volume ${request.source === current ? `stays on ${progress.from}` : 'was not replaced'}: ${reason}`
+  const message = `The volume ${request.source === current ? `stays on ${progress.from}` : 'was not replaced'}: ${tamed(reason)}`
   const ended = progressAnnotation({ ...progress, state: 'failed', message, at: timestamp(nowMs) })
   return { step: { kind: 'claim', annotations: { ...notAsking, ...ended } }, tell: warn('VolumeNotReplaced', message) }
 }
@@ -60,11 +66,11 @@ export function stopping(attempt: Attempt, successor: PersistentVolume): Replaci
   if (volume.metadata.annotations?.[replacedBy] !== name) {
     return { step: { kind: 'volume', volume, annotations: { [replacedBy]: name, [moving]: request.source === current ? 'true' : null } } }
   }
-  const [pod] = staying
-  // A drain evicts them itself, and so minds their disruption budgets.
-  if (pod !== undefined && !isDrain) return { step: { kind: 'end', pod } }
+  // A drain evicts those that run itself, and so minds their disruption budgets.
+  const pod = staying.find(({ status }) => !isDrain || status?.phase !== 'Running')
+  if (pod !== undefined) return { step: { kind: 'end', pod } }
   if (running.length === 0) return undefined
-  return waiting(attempt, `waiting for ${running.map(({ metadata }) => metadata.name).join(', ')} to ${pod === undefined ? 'stop' : 'be evicted'}`)
+  return waiting(attempt, `waiting for ${running.map(({ metadata }) => metadata.name).join(', ')} to ${staying.length === 0 ? 'stop' : 'be evicted'}`)
 }
 
 /** Gives the claim its new volume and ends the request, in one write. */

@@ -1,15 +1,15 @@
 // Volumes by the command: what is shown, what is asked of the daemon, and that nothing is given up without a yes.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import type { VolumeSummary } from '../../../../node/base/control.ts'
+import type { ListedVolume } from '../../../../node/objects/volumes/replacing/reports.ts'
 import { TestCommand } from '../../../support/command.ts'
 
-const summary = (more: Partial<VolumeSummary> = {}): VolumeSummary => ({
+const summary = (more: Partial<ListedVolume> = {}): ListedVolume => ({
   claim: 'default/data-db-1', uid: 'c1', phase: 'Bound', volume: 'pvc-c1', size: '64Mi', storageClass: 'local-path', reclaimPolicy: 'Delete', age: '3d', peer: 'peer-2', peerState: 'gone', pods: [{ name: 'db-1', node: '' }], ...more,
 })
 
 describe('cli / verbs / volume', () => {
   let command: TestCommand
-  let volumes: readonly VolumeSummary[]
+  let volumes: readonly ListedVolume[]
   let asked: unknown[]
   beforeEach(async () => {
     command = new TestCommand()
@@ -27,9 +27,9 @@ describe('cli / verbs / volume', () => {
 
   it('list shows where the data lies', async () => {
     deepEqual((await command.ask('volume', 'list')).out, [
-      'CLAIM               STATUS    SIZE   CLASS        PEER            USED BY   AGE',
-      'default/data-db-1   Bound     64Mi   local-path   peer-2 (gone)   db-1      3d',
-      'default/new         Pending   1Gi    local-path   -               -         5s',
+      'CLAIM               STATUS    SIZE   CLASS        PEER            USED BY   AGE   ON DISK   COPY',
+      'default/data-db-1   Bound     64Mi   local-path   peer-2 (gone)   db-1      3d    -         none',
+      'default/new         Pending   1Gi    local-path   -               -         5s    -         -',
     ])
     volumes = []
     deepEqual((await command.ask('volume', 'list')).out, ['There are no claims.'])
@@ -45,6 +45,11 @@ describe('cli / verbs / volume', () => {
       'default/data-db-1 is made anew and gets an empty volume where its Pod goes.',
     ])
     deepEqual(asked, [{ claim: 'default/data-db-1', force: false }])
+  })
+
+  it('abandon names a copy before it asks', async () => {
+    volumes = [summary({ copy: { everyMs: 300_000, holders: ['peer-1'], ageMs: 240_000, isOverdue: false, problems: [], lack: undefined } })]
+    match((await command.ask('volume', 'abandon', 'default/data-db-1')).out.join('\n'), /It has a copy \(4m old\); to go on from that instead: shoal volume recover default\/data-db-1/)
   })
 
   it('does nothing without a yes, or for what is no claim', async () => {

@@ -8,6 +8,7 @@ import { TokenKeeper } from '../../../../node/kubelet/volumes/tokens.ts'
 import { Volumes } from '../../../../node/kubelet/volumes/volumes.ts'
 import { specOf } from '../../../../node/kubelet/view.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../node/objects/generated/core-v1.ts'
+import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
 import { FakeApi } from '../../../support/fake-api.ts'
 import { makePod } from '../../../support/pod-fixtures.ts'
 import { makeClaim, makeNode, makeVolume, onNode } from '../../../support/volume-fixtures.ts'
@@ -63,6 +64,22 @@ describe('kubelet / volumes / claimed', () => {
     await rejects(place(bound(), disk('Filesystem'), user), /volume v has volumeMode Filesystem, but is specified in volumeDevices/)
     const folderUser = makePod({ containers: [{ name: 'main', image: 'i', volumeMounts: [{ name: 'v', mountPath: '/v' }] }] })
     await rejects(place(bound(), disk('Block'), folderUser), /volume v has volumeMode Block, but is specified in volumeMounts/)
+  })
+
+  it('gives no Pod a volume that is being filled or set aside, and no further Pod one that is being replaced', async () => {
+    const marked = (annotations: object): PersistentVolume => ({ ...made(), metadata: { name: 'pv', annotations: { ...ours, ...annotations } } })
+    const running = { ...makePod(), status: { phase: 'Running' } }
+    await rejects(place(bound(), marked(fillingFrom([])), running), /pv is being filled from a copy/)
+    await rejects(place(bound(), marked({ 'shoal.dev/set-aside': '2026-01-01T00:00:00Z' }), running), /pv is set aside/)
+    await rejects(place(bound(), marked({ 'shoal.dev/replaced-by': 'next' })), /pv is being replaced by next/)
+    equal(await place(bound(), marked({ 'shoal.dev/replaced-by': 'next' }), running), join(folder, 'volumes', 'pv'))
+  })
+
+  it('makes no empty folder for a volume that has a copy with data: the disk is another', async () => {
+    const copy = { id: 'abcdef01', round: 1, at: '2026-01-01T00:00:00Z', bytes: 5, holder: 'n2', repository: '0123456789abcdef-1' }
+    const lost = { ...made(), metadata: { name: 'pv', annotations: { ...ours, ...fillingFrom([copy]), 'shoal.dev/copied-at': copy.at } } }
+    await rejects(place(bound(), lost), /its folder .* is gone\. To go on from the copy of 2026-01-01T00:00:00Z: shoal volume recover default\/data/)
+    equal(existsSync(join(folder, 'volumes', 'pv')), false)
   })
 
   it('says what of the disk failed', async () => {

@@ -1,7 +1,8 @@
 // Volumes that move off a peer that lives: nothing is lost, and a move that fails leaves the volume where it was.
 import assert from 'node:assert/strict'
 import { createClient } from '../../../../../node/client/client.ts'
-import { pods } from '../../../../../node/client/resource-types.ts'
+import { persistentVolumeClaims, pods } from '../../../../../node/client/resource-types.ts'
+import type { Pod } from '../../../../../node/objects/generated/core-v1.ts'
 import { homeOf } from '../../../../../node/objects/volumes/matching.ts'
 import { replacedBy } from '../../../../../node/objects/volumes/replacing/annotations.ts'
 import { claimInstants } from '../../../../../node/objects/volumes/replacing/choices.ts'
@@ -79,6 +80,27 @@ describe('controllers / persistent volume / replacing / move', () => {
     assert.equal(homeOf(world.volume()), 'b')
     await world.settled()
     assert.equal(world.runsOn(), 'b')
+  })
+
+  it('a claim that is deleted during a drain does not wait for ever for its Pod', async () => {
+    world = await World.of(['b'])
+    cordon(true)
+    await drain()
+    await world.until('the eviction may pass', isClosed)
+    const client = createClient(world.plane.api)
+    await client.resource(persistentVolumeClaims).patch('data-db-0', 'default', { metadata: { finalizers: ['kubernetes.io/pvc-protection'] } })
+    await client.resource(persistentVolumeClaims).delete('data-db-0', 'default')
+    await world.until('the Pod is free to go', () => world.pod()?.metadata.finalizers?.length === 0)
+  })
+
+  it('a Pod that was sent to the old peer at the last moment is replaced', async () => {
+    world = await World.of(['b'])
+    await world.ask('current')
+    await world.until('the Pod has stopped', () => world.runsOn() === undefined && world.pod()?.spec?.nodeName === undefined)
+    await world.step()
+    world.plane.api.change('/api/v1/namespaces/default/pods/db-0', (pod: Pod) => ({ ...pod, spec: { ...pod.spec, nodeName: 'a' } }))
+    await world.settled()
+    assert.deepEqual(world.starts.map(({ node }) => node), ['a', 'b'])
   })
 
   it('a drain that ends takes its move back', async () => {

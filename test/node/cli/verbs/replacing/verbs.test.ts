@@ -1,0 +1,89 @@
+// Coming back and moving by the command, through the daemon's routes and the controllers: what is said first, what is asked, and how it ends.
+import { deepEqual, equal, match } from 'node:assert/strict'
+import { setTimeout as delay } from 'node:timers/promises'
+import { createClient } from '../../../../../node/client/client.ts'
+import { volumeRoutes } from '../../../../../node/daemon/control/volume-routes.ts'
+import { replacingRoutes } from '../../../../../node/daemon/volumes/replacing-routes.ts'
+import { homeOf } from '../../../../../node/objects/volumes/matching.ts'
+import { putJson } from '../../../../../node/peer/records.ts'
+import { featureLevelKey } from '../../../../../protocol/state/rows.ts'
+import { AgreedTable } from '../../../../support/agreed-table.ts'
+import { type Ran, TestCommand } from '../../../../support/command.ts'
+import { type Workload, World } from '../../../controllers/persistent-volume/replacing/world.ts'
+
+const claim = 'default/data-db-0'
+
+describe('cli / verbs / replacing', () => {
+  let world: World
+  let command: TestCommand
+  let table: AgreedTable
+  let hasLeft: boolean
+
+  async function begin(workload?: Workload): Promise<void> {
+    [world, command, table, hasLeft] = [await World.of(['b', 'c'], workload), new TestCommand(), new AgreedTable(), false]
+    for (const name of ['a', 'b', 'c']) table.member(name, 'peer')
+    table.write(putJson(featureLevelKey, 8))
+    const parts = { client: createClient(world.plane.api), clock: world.plane.clock, store: table.store, name: 'a' }
+    await command.serve({ ...volumeRoutes(parts), ...replacingRoutes(parts), 'POST /leave': async () => { hasLeft = true } })
+  }
+
+  /** Runs the command while the world goes on. */
+  async function shoal(...args: readonly string[]): Promise<Ran & { readonly said: string }> {
+    const running = command.ask(...args)
+    for (;;) {
+      const ran = await Promise.race([running, delay(15)])
+      if (ran !== undefined) return { ...ran, said: [...ran.out, ...ran.err].join('\n') }
+      await world.step()
+    }
+  }
+
+  afterEach(async () => {
+    await command.end()
+    await world.plane.stop()
+  })
+
+  it('recover says how old the copies are and asks, takes the other claim of the Pod along, and ends when the data is there', async () => {
+    await begin({ claims: ['data', 'log'] })
+    const id = await world.copy(['b'])
+    await world.copy(['b'], 'log')
+    const old = world.volume().metadata.name ?? ''
+    world.kill('a')
+    await world.step({ ms: 200_000 })
+    const unasked = await shoal('volume', 'recover', claim)
+    deepEqual([unasked.status, world.progress()], [2, undefined])
+    match(unasked.said, new RegExp(`on a \\(gone\\)[^]*The copy ${id} was taken 3m\\d+s ago [^]* also needs default/log-db-0, which comes back too`))
+    const { status, said } = await shoal('volume', 'recover', claim, '--yes')
+    deepEqual([status, homeOf(world.volume()), homeOf(world.volume('log'))], [0, 'b', 'b'], said)
+    await world.steps(2)
+    match((await shoal('volume', 'copies', claim)).said, new RegExp(`${id} .* of ${old}[^]*SET ASIDE[^]*${old} `))
+    match((await shoal('volume', 'discard', world.volume().metadata.name ?? '', '--yes')).said, /is no volume that is set aside/)
+    equal((await shoal('volume', 'discard', old, '--yes')).status, 0)
+    equal((await shoal('volume', 'list')).said.includes(old), false)
+  })
+
+  it('what cannot be is refused with its reason, and nothing is asked for', async () => {
+    await begin()
+    const cases: readonly (readonly [readonly string[], RegExp])[] = [
+      [['recover', claim, '--yes'], /has no copy that is whole/],
+      [['recover', claim, '--from', 'abc'], /abc is neither a copy of default\/data-db-0 nor/],
+      [['move', 'data-db-0'], /expected <namespace>\/<claim>/],
+      [['move', 'default/other'], /there is no claim default\/other/],
+      [['move', claim, '--to', 'x'], /there is no peer x that could get the volume; there are a, b, c/],
+      [['cancel', claim], /neither moving nor coming back/],
+    ]
+    for (const [args, reason] of cases) match((await shoal('volume', ...args)).said, reason)
+    table.write(putJson(featureLevelKey, 7))
+    match((await shoal('volume', 'move', claim)).said, /not all peers run a Shoal that can move volumes/)
+    equal(world.progress(), undefined)
+  })
+
+  it('leave stays if a volume cannot move, and goes once it has', async () => {
+    await begin()
+    for (const name of ['b', 'c']) world.full.add(name)
+    const refused = await shoal('leave')
+    deepEqual([refused.status, hasLeft], [1, false])
+    match(refused.said, /the peer stays in the cluster[^]*default\/data-db-0: The volume stays on a: . gets no copy of it \(its disk is full\)/)
+    world.full.clear()
+    deepEqual([(await shoal('leave')).status, hasLeft, homeOf(world.volume()) === 'a'], [0, true, false])
+  })
+})
