@@ -115,11 +115,17 @@ class Scanner {
     return first.sequence === this.#sequence && first.chain === this.#chain
   }
 
-  #records(number: number, bytes: Buffer, sizeBytes: number): Stop | undefined {
+  #records(number: number, used: Buffer, sizeBytes: number): Stop | undefined {
+    let bytes = used
     let highestIndex = 0
     let at = 0
     for (;;) {
       const record = readRecord(bytes, at)
+      if (record === undefined && bytes.length < sizeBytes && !isZero(bytes, at)) {
+        // The zeros that were not read may be the end of the last record.
+        bytes = Buffer.concat([bytes], sizeBytes)
+        continue
+      }
       if (record === undefined || record.sequence !== this.#sequence || record.chain !== this.#chain) break
       if (at > 0 && record.type === recordType.segment) break
       const index = record.type === recordType.entry ? indexOf(record.payload) : 0
