@@ -30,6 +30,7 @@ export class KubeletBench {
   readonly lease = new HandLease()
   readonly takeover = new HandTakeover()
   networkReady = true
+  isShuttingDown = (): boolean => false
   /** Resolves when the rules are those of the daemon's present life. */
   rules: Promise<void> = Promise.resolve()
   askedForRules = false
@@ -58,6 +59,7 @@ export class KubeletBench {
       },
       waitEndpointOut: () => Promise.resolve(true),
       networkReady: () => this.networkReady,
+      isShuttingDown: () => this.isShuttingDown(),
     }, { ...testOptions(this.folder), ...this.#options })
   }
 

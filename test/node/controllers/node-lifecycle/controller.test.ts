@@ -33,6 +33,19 @@ describe('controllers / node lifecycle / controller', () => {
     await plane.runKubelets()
   }
 
+  for (const conditions of [[], [{ type: 'Shutdown', status: 'True' }]]) {
+    it(`a Pod that nobody would replace ${conditions.length === 0 ? 'is evicted from a machine that died' : 'waits for a machine that was shut down'}`, async () => {
+      const bare: Pod = { metadata: { name: 'bare' }, spec: { nodeName: 'n1', containers: [{ name: 'main', image: 'nginx' }] } }
+      plane.api.put('/api/v1/namespaces/default/pods', bare)
+      plane.api.change('/api/v1/nodes/n1', (node: Node) => ({ ...node, status: { ...node.status, conditions: [...node.status?.conditions ?? [], ...conditions] } }))
+      plane.membership.set('n1', 'dead')
+      await wait(5_000)
+      await wait(3_600_000)
+      const left = plane.pods().filter((pod) => pod.spec?.nodeName === 'n1' && pod.metadata.deletionTimestamp === undefined)
+      deepEqual(left.map(({ metadata }) => metadata.name).sort(), conditions.length === 0 ? ['db-0'] : ['bare', 'db-0'])
+    })
+  }
+
   it('waits for the end of the lease, and never asks about what may move at once', async () => {
     const before = db()?.metadata.uid
     equal(db()?.spec?.nodeName, 'n1')

@@ -35,6 +35,12 @@ describe('network / load balancer / ranking', () => {
     equal(holders([]).length, 1)
     deepEqual(holders([slice(['peer-2', true])], { members: [member('peer-1'), member('peer-2', 'dead'), member('peer-3')] }).filter((name) => name !== 'peer-2').length, 1)
   })
+  it('a peer that shuts down answers only for endpoints of its own, or if nobody else can', () => {
+    const [first = '', second] = ranked('10.0.0.7', names)
+    const shuttingDown = new Set([first])
+    deepEqual([holders([slice([first, true])], { shuttingDown }), holders([slice([first, false])], { shuttingDown })], [[first], [second]])
+    deepEqual(holders([], { shuttingDown: new Set(names) }), [first])
+  })
   it('a guest holds none, also when it alone has an endpoint', () => {
     const order = ranked('10.0.0.7', names)
     const guests = new Set([order[0] ?? ''])
