@@ -38,14 +38,16 @@ resume() {
 
 # Prints a property's type and value; fails without logind.
 logind() { busctl --system get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager "$1" 2> /dev/null; }
+is_preparing() { [ "$(logind PreparingForShutdown)" = 'b true' ]; }
 
 # By what logind says now, not by what a signal said.
 follow() {
-  if [ "$(logind PreparingForShutdown)" = 'b true' ]; then
+  if is_preparing; then
     stop_pods
     [ -z "$lock" ] || kill "$lock"
     lock=
-    return
+    # Not every version of logind says so when the shutdown fails to begin.
+    while is_preparing; do sleep 2; done
   fi
   [ "$(systemctl is-system-running)" != stopping ] || return 0
   resume
