@@ -198,10 +198,9 @@ export class RaftCore {
     this.#put(entry)
   }
 
-  /** A leader's log takes a new entry of its own term. Time never goes back. */
+  /** A leader's log takes a new entry of its own term. */
   appendOwn(body: EntryBody): Entry {
-    const timeMs = Math.max(this.wallMs, this.log.lastTimeMs)
-    const entry: Entry = { term: this.term, index: this.log.lastIndex + 1, timeMs, body }
+    const entry: Entry = { term: this.term, index: this.log.lastIndex + 1, timeMs: this.wallMs, body }
     this.#put(entry)
     if (this.role.kind === 'leader') this.role.uncommittedBytes += entryBytes(entry)
     this.flushWanted = true

@@ -35,7 +35,7 @@ export class RaftLog {
     return this.#entries[this.#entries.length - 1]?.term ?? this.#markTerm
   }
 
-  /** Leader's time of the newest entry that was ever here. */
+  /** Leader's time of the entry that came last. */
   get lastTimeMs(): number {
     return this.#timeMs
   }
@@ -62,7 +62,7 @@ export class RaftLog {
     assert(entry.term >= this.lastTerm, 'terms in a log never fall')
     this.#entries.push(entry)
     this.#bytes += entryBytes(entry)
-    if (entry.timeMs > this.#timeMs) this.#timeMs = entry.timeMs
+    this.#timeMs = entry.timeMs
   }
 
   /** Removes `from` and everything behind it. */

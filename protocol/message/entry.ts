@@ -21,7 +21,7 @@ export type EntryBody =
 export interface Entry {
   readonly term: Term
   readonly index: LogIndex
-  /** The leader's wall clock, never less than the entry before. */
+  /** The cluster's time as the leader had it; it may be less than that of the entry before. */
   readonly timeMs: WallMs
   readonly body: EntryBody
   /** Fields of newer versions, kept and passed on in their order. */

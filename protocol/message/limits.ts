@@ -47,6 +47,9 @@ export const maxDepth = 12
  */
 export const proposalWindow = 512
 
+/** From this feature level on the cluster has a time of its own (`protocol/time`), and the agreed time can be set back. */
+export const timeLevel = 8
+
 /** From this feature level on a cluster may have a tunnel and ranges of its own, and no member changes its own place in the tunnel. */
 export const tunnelLevel = 5
 

@@ -9,7 +9,7 @@ import { featureLevel, firstFailing } from './conditions.ts'
 import { KeySpace } from './key-space.ts'
 import { ProposalResults, tooOld } from './proposal-results.ts'
 import { keepsPlace, mayPropose, memberIn, type Member } from './rights.ts'
-import { featureLevelKey, objectPrefix, peersPrefix, removedPrefix } from './rows.ts'
+import { featureLevelKey, objectPrefix, peersPrefix, removedPrefix, timeKey } from './rows.ts'
 import { SetHash } from './set-hash.ts'
 import type { LogIndex, PeerId, Revision, WallMs } from '../base/ids.ts'
 import { emptyMark, type Entry, type SnapshotMark } from '../message/entry.ts'
@@ -42,7 +42,7 @@ export interface StateHeader {
   /** The last applied entry, and the Raft configuration at it. */
   readonly mark: SnapshotMark
   readonly revision: Revision
-  /** The leader's clock at the last entry; never goes back. */
+  /** The agreed time: the latest of all entries since it was last set back (`timeKey`). */
   readonly timeMs: WallMs
   /** Of all rows, see SetHash. */
   readonly hash: string
@@ -121,6 +121,7 @@ export class StateMachine {
       return this.#applied([], { proposal, result, remembered: undefined, forgotten: none })
     }
     const { events, result } = this.#run(proposal.peer, command)
+    if (events.some((event) => event.kind === 'put' && event.value.key === timeKey)) this.#timeMs = entry.timeMs
     const forgotten = this.#forgetRemoved(events)
     // Who removes itself is not remembered either.
     const remembered = this.#isRemoved(proposal.peer) ? undefined : { peer: proposal.peer, counter: proposal.counter, result }

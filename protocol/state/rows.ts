@@ -58,3 +58,6 @@ export const removedPrefix = '/shoal/removed-peers/'
 
 /** The agreed feature level, a JSON number; absent means 0. */
 export const featureLevelKey = '/shoal/feature-level'
+
+/** A write of this key sets the agreed time to that of its entry, also if that is earlier. Nothing writes it below `timeLevel`. */
+export const timeKey = '/shoal/time'

@@ -3,7 +3,7 @@
 
 /** Zones by path prefix; the longest prefix wins. */
 export const zones: readonly string[] = [
-  'protocol/base', 'protocol/message', 'protocol/membership', 'protocol/consensus', 'protocol/ownership', 'protocol/state', 'protocol/engine', 'protocol/paths',
+  'protocol/base', 'protocol/message', 'protocol/membership', 'protocol/consensus', 'protocol/ownership', 'protocol/state', 'protocol/engine', 'protocol/paths', 'protocol/time',
   'node/base', 'node/platform', 'node/telemetry', 'node/config', 'node/objects', 'node/store', 'node/peer', 'node/identity', 'node/resources',
   'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/kubelet', 'node/network', 'node/backup', 'node/cli', 'node/dashboard',
   'node/backup/state', 'node/undo', 'node/upgrade', 'node/works', 'node/tunnel', 'node/acme', 'node/copies', 'node/deploy', 'node/daemon', 'node/start.ts', 'node/main.ts', 'sim', 'test',
@@ -21,6 +21,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   // Joins the machines into one, so that daemon and simulator drive the same thing. A leader refuses what no state would apply.
   'protocol/engine': ['protocol/base', 'protocol/message', 'protocol/membership', 'protocol/consensus', 'protocol/ownership', 'protocol/state'],
   'protocol/paths': ['protocol/base', 'protocol/message'],
+  'protocol/time': ['protocol/base', 'protocol/message', 'protocol/state'],
   // What the command is told of the tunnel has the kinds of its paths.
   'node/base': ['protocol/base', 'protocol/paths'],
   'node/platform': ['node/base', 'protocol/base', 'node:*'],
@@ -30,7 +31,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   // Entries and transactions are messages.
   'node/store': ['node/base', 'node/platform', 'protocol/base', 'protocol/message', 'protocol/state', 'node:*'],
   // Of objects it reads only the ranges that the cluster's own record holds.
-  'node/peer': ['node/base', 'node/objects', 'node/platform', 'node/store', 'node/identity', 'protocol/base', 'protocol/message', 'protocol/membership', 'protocol/consensus', 'protocol/ownership', 'protocol/state', 'protocol/engine', 'protocol/paths', 'node:*'],
+  'node/peer': ['node/base', 'node/objects', 'node/platform', 'node/store', 'node/identity', 'protocol/base', 'protocol/message', 'protocol/membership', 'protocol/consensus', 'protocol/ownership', 'protocol/state', 'protocol/engine', 'protocol/paths', 'protocol/time', 'node:*'],
   'node/identity': ['node/base', 'node/platform', 'node/objects', 'protocol/base', 'node:*'],
   'node/resources': ['node/base', 'node/objects', 'protocol/base'],
   // Interfaces of store and peer, and the transaction that it hands them.
@@ -62,7 +63,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/main.ts': ['node/start.ts', 'node/platform', 'node:*'],
   'node/start.ts': ['node/daemon', 'node/config', 'node/cli', 'node/platform', 'node/base', 'node/telemetry', 'node:*'],
   // The command `shoal sim` starts it as a process of its own. Of the store it uses the history, for its watches.
-  sim: ['protocol/base', 'protocol/message', 'protocol/membership', 'protocol/consensus', 'protocol/ownership', 'protocol/state', 'protocol/engine', 'protocol/paths', 'node/base', 'node/objects', 'node/client', 'node/controllers', 'node/scheduler', 'node/store'],
+  sim: ['protocol/base', 'protocol/message', 'protocol/membership', 'protocol/consensus', 'protocol/ownership', 'protocol/state', 'protocol/engine', 'protocol/paths', 'protocol/time', 'node/base', 'node/objects', 'node/client', 'node/controllers', 'node/scheduler', 'node/store'],
   test: ['*'],
 }
 

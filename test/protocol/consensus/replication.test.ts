@@ -86,11 +86,11 @@ describe('protocol / consensus / replication', () => {
       assert.equal(h.raft.commit, 1)
     })
 
-    it('time in entries never goes back', () => {
+    it('gives entries the time that it is told, also after one from the future', () => {
       const h = lead({ entries: [{ ...entry(1, 1), timeMs: 9_000_000 }] })
       h.raft.propose({ peer: 'a', counter: 1 }, new Uint8Array())
       accept(h, 'b', 3)
-      assert.deepEqual(h.committed.map((e) => e.timeMs), [9_000_000, 9_000_000, 9_000_000])
+      assert.deepEqual(h.committed.map((e) => e.timeMs < 9_000_000), [false, true, true])
     })
 
     it('asks a follower behind its log to fetch a state, the leader last in the list (section 5)', () => {
