@@ -6,3 +6,6 @@ export const aheadMostMs = 5 * 60_000
 
 /** Whether an instant that should have passed lies in the future, so that it tells nothing of how long ago it was. */
 export const isAhead = (stampMs: number, nowMs: number): boolean => stampMs > nowMs + aheadMostMs
+
+/** For what waits some time after an instant: the instant, or 1970 if it lies ahead, so that the wait is over. */
+export const pastMs = (stampMs: number, nowMs: number): number => (isAhead(stampMs, nowMs) ? 0 : stampMs)

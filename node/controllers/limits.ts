@@ -81,3 +81,6 @@ export const volumeRetellMs = 900_000
 export const foreignScaleEveryMs = 30_000
 /** What waits for a higher feature level looks so often whether the cluster has reached it. */
 export const levelLookMs = 5_000
+
+/** If the time moves by more at once, all objects are looked at again. */
+export const timeMovedMs = 30_000

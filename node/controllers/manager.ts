@@ -18,7 +18,7 @@ import type { SharedObjects } from '../client/shared-objects.ts'
 import type { Transport } from '../client/types.ts'
 import { untilAborted } from '../client/until-aborted.ts'
 import type { Controller, ControllerDeps, ControllerFactory } from './controller.ts'
-import { backoffBaseMs, backoffMostMs, progressEveryMs, queueCapacity, queueConcurrency } from './limits.ts'
+import { backoffBaseMs, backoffMostMs, progressEveryMs, queueCapacity, queueConcurrency, timeMovedMs } from './limits.ts'
 import { queueAdds, queueDepth, queueSeconds, runRetries, runSeconds } from './metrics.ts'
 import { controllers } from './registry.ts'
 import { discoveredCatalog } from './resource-catalog.ts'
@@ -70,10 +70,12 @@ class ControllersTerm implements Term {
   readonly #logger: Logger
   readonly #informers: Informers
   readonly #controllers: readonly Controller[]
-  readonly #queues: WorkQueue[] = []
+  readonly #queues = new Map<Controller, WorkQueue>()
   readonly #abort = new AbortController()
   /** What ends each controller's watching. */
   readonly #ends = new Map<Controller, () => void>()
+  /** The wall clock less the boot-time clock, at the last beat. */
+  #wallOffsetMs: number | undefined
   #beat: Timer | undefined
   #starting: Promise<void> = Promise.resolve()
 
@@ -107,11 +109,15 @@ class ControllersTerm implements Term {
     if (this.#abort.signal.aborted) return
     for (const controller of this.#controllers) {
       const queue = this.#queueOf(controller)
-      this.#queues.push(queue)
+      this.#queues.set(controller, queue)
       this.#ends.set(controller, controller.watch(queue))
     }
-    this.#reportProgress()
-    this.#beat = every(this.#deps.clock, progressEveryMs, () => this.#reportProgress())
+    const beat = (): void => {
+      this.#reportProgress()
+      this.#followTime()
+    }
+    beat()
+    this.#beat = every(this.#deps.clock, progressEveryMs, beat)
   }
 
   #queueOf(controller: Controller): WorkQueue {
@@ -125,11 +131,7 @@ class ControllersTerm implements Term {
         // Losing a race is daily business; only what repeats is worth a line.
         if (attempts > 1 || !isConflict(error)) this.#logger.debug('a reconcile failed', { controller: name, key, attempts, error })
       },
-      // Watching again adds everything that exists.
-      overflowed: () => {
-        this.#ends.get(controller)?.()
-        this.#ends.set(controller, controller.watch(queue))
-      },
+      overflowed: () => this.#watchAgain(controller, queue),
       recorder: {
         depth: (keys) => metrics.gauge(queueDepth).set({ name }, keys),
         added: () => metrics.counter(queueAdds).add({ name }),
@@ -138,6 +140,21 @@ class ControllersTerm implements Term {
       },
     }, { capacity: queueCapacity, concurrency: queueConcurrency, backoffBaseMs, backoffMostMs })
     return queue
+  }
+
+  /** Watching again adds everything that exists. */
+  #watchAgain(controller: Controller, queue: WorkQueue): void {
+    this.#ends.get(controller)?.()
+    this.#ends.set(controller, controller.watch(queue))
+  }
+
+  /** What waits for a time of day has set its timer by the time as it was then. */
+  #followTime(): void {
+    const { clock } = this.#deps
+    const offsetMs = clock.wallMs() - clock.bootMs()
+    const hasMoved = Math.abs(offsetMs - (this.#wallOffsetMs ?? offsetMs)) > timeMovedMs
+    this.#wallOffsetMs = offsetMs
+    if (hasMoved) for (const [controller, queue] of this.#queues) this.#watchAgain(controller, queue)
   }
 
   /** Says that the loops turn, as long as timers run and the lists are in. */
@@ -151,6 +168,6 @@ class ControllersTerm implements Term {
     for (const end of this.#ends.values()) end()
     this.#ends.clear()
     this.#beat?.cancel()
-    await Promise.all([...this.#queues.map((queue) => queue.stop()), this.#informers.stop()])
+    await Promise.all([...this.#queues.values().map((queue) => queue.stop()), this.#informers.stop()])
   }
 }

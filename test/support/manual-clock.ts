@@ -4,7 +4,7 @@ import type { Clock, Timer } from '../../node/base/clock.ts'
 
 export class ManualClock implements Clock {
   #bootMs: number
-  readonly #offsetMs: number
+  #offsetMs: number
   #timers: { readonly atMs: number; readonly number: number; readonly run: () => void }[] = []
   #count = 0
 
@@ -19,6 +19,11 @@ export class ManualClock implements Clock {
 
   bootMs(): number {
     return this.#bootMs
+  }
+
+  /** The wall clock alone jumps. */
+  jump(byMs: number): void {
+    this.#offsetMs += byMs
   }
 
   /** Timers that wait. */

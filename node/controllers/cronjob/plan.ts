@@ -1,5 +1,6 @@
 // When a CronJob starts its next Job, what becomes of those that still run, and which ended ones are kept. Pure.
 // Times that were slept through are caught up with one Job, the latest. Source: Kubernetes concepts, CronJob.
+import { isAhead } from '../../base/ahead.ts'
 import { timestamp } from '../../base/clock.ts'
 import { type CronSchedule, isTimeZone, parseSchedule } from '../../objects/cron.ts'
 import type { CronJob, CronJobStatus, Job } from '../../objects/generated/batch-v1.ts'
@@ -33,14 +34,16 @@ export interface CronJobPlan {
   readonly againAfterMs: number | undefined
 }
 
+const minuteMs = 60_000
+
 const conditionOf = (job: Job): string | undefined => (job.status?.conditions ?? []).find((one) => (one.type === 'Complete' || one.type === 'Failed') && one.status === 'True')?.type
 const warning = (reason: string, message: string): CronEvent => ({ type: 'Warning', reason, message })
 
 /** The next step. */
 export function planCronJob(view: CronJobView): CronJobPlan {
   const { cronJob, jobs, nowMs } = view
-  const { status, events } = settleActive(cronJob, jobs)
-  const idle = { startMs: undefined, replace: [], forget: surplus(cronJob, jobs), status, againAfterMs: undefined }
+  const { status, events } = settleActive(cronJob, jobs, nowMs)
+  const idle = { startMs: undefined, replace: [], forget: surplus(cronJob, jobs, nowMs), status, againAfterMs: undefined }
   const spec = cronJob.spec
   if (spec === undefined || cronJob.metadata.deletionTimestamp !== undefined) return { ...idle, forget: [], events }
   if (spec.timeZone !== undefined && !isTimeZone(spec.timeZone)) return { ...idle, events: [...events, warning('UnknownTimeZone', `invalid timeZone: "${spec.timeZone}": unknown time zone ${spec.timeZone}`)] }
@@ -67,7 +70,7 @@ export function planCronJob(view: CronJobView): CronJobPlan {
 }
 
 /** The list of running Jobs without those that ended or are gone. */
-function settleActive(cronJob: CronJob, jobs: readonly Job[]): { readonly status: CronJobStatus; readonly events: readonly CronEvent[] } {
+function settleActive(cronJob: CronJob, jobs: readonly Job[], nowMs: number): { readonly status: CronJobStatus; readonly events: readonly CronEvent[] } {
   const events: CronEvent[] = []
   const known = cronJob.status?.active ?? []
   let { lastSuccessfulTime } = cronJob.status ?? {}
@@ -79,8 +82,9 @@ function settleActive(cronJob: CronJob, jobs: readonly Job[]): { readonly status
     else if (ended !== undefined) events.push({ type: 'Normal', reason: 'SawCompletedJob', message: `Saw completed job: ${reference.name}, condition: ${ended}` })
     else active.push(reference)
   }
+  const rank = (time = ''): string => (isAhead(Date.parse(time), nowMs) ? '' : time)
   for (const job of jobs) {
-    if (conditionOf(job) === 'Complete' && (job.status?.completionTime ?? '') > (lastSuccessfulTime ?? '')) lastSuccessfulTime = job.status?.completionTime
+    if (conditionOf(job) === 'Complete' && rank(job.status?.completionTime) > rank(lastSuccessfulTime)) lastSuccessfulTime = job.status?.completionTime
   }
   return { status: { active: active.length === 0 ? undefined : active, lastScheduleTime: cronJob.status?.lastScheduleTime, lastSuccessfulTime }, events }
 }
@@ -89,7 +93,9 @@ function settleActive(cronJob: CronJob, jobs: readonly Job[]): { readonly status
 function lastDue(cronJob: CronJob, schedule: CronSchedule, nowMs: number): { readonly ms: number | undefined; readonly tooMany: boolean } {
   const none = { ms: undefined, tooMany: false }
   const deadline = cronJob.spec?.startingDeadlineSeconds
-  const since = Date.parse(cronJob.status?.lastScheduleTime ?? cronJob.metadata.creationTimestamp ?? timestamp(nowMs))
+  const stampMs = Date.parse(cronJob.status?.lastScheduleTime ?? cronJob.metadata.creationTimestamp ?? timestamp(nowMs))
+  // The time was set back since: the schedule goes on with this minute, and nothing is caught up.
+  const since = isAhead(stampMs, nowMs) ? nowMs - minuteMs : stampMs
   const earliestMs = deadline === undefined ? since : Math.max(since, nowMs - deadline * 1000)
   const firstMs = schedule.next(earliestMs)
   if (firstMs === undefined || firstMs > nowMs) return none
@@ -110,12 +116,15 @@ function lastDue(cronJob: CronJob, schedule: CronSchedule, nowMs: number): { rea
 }
 
 /** The name of the Job of a scheduled time: one that was made and forgotten meets itself. */
-export const jobName = (cronJob: CronJob, scheduledMs: number): string => `${cronJob.metadata.name}-${Math.floor(scheduledMs / 60_000)}`
+export const jobName = (cronJob: CronJob, scheduledMs: number): string => `${cronJob.metadata.name}-${Math.floor(scheduledMs / minuteMs)}`
 
-/** Ended Jobs beyond the limits, oldest first. */
-function surplus(cronJob: CronJob, jobs: readonly Job[]): readonly Job[] {
+/** Ended Jobs beyond the limits, oldest first. One from the future began before the time was set back. */
+function surplus(cronJob: CronJob, jobs: readonly Job[], nowMs: number): readonly Job[] {
   const { successfulJobsHistoryLimit = 3, failedJobsHistoryLimit = 1 } = cronJob.spec ?? {}
-  const started = (job: Job): string => `${job.status?.startTime ?? job.metadata.creationTimestamp ?? ''} ${job.metadata.name}`
+  const started = (job: Job): string => {
+    const time = job.status?.startTime ?? job.metadata.creationTimestamp ?? ''
+    return `${isAhead(Date.parse(time), nowMs) ? 0 : 1} ${time} ${job.metadata.name}`
+  }
   const beyond = (type: string, kept: number): readonly Job[] => {
     const ended = jobs.filter((job) => conditionOf(job) === type && job.metadata.deletionTimestamp === undefined).sort((a, b) => (started(a) < started(b) ? -1 : 1))
     return ended.slice(0, Math.max(0, ended.length - kept))

@@ -1,6 +1,7 @@
 // What a DaemonSet needs next: the nodes that want a Pod, the Pods that go, and its status. Pure.
 // An update deletes the old Pod first within maxUnavailable, or starts the new one beside it within maxSurge.
 // Source: Kubernetes concepts, DaemonSet; tasks, Perform a rolling update on a DaemonSet.
+import { pastMs } from '../../base/ahead.ts'
 import type { ControllerRevision, DaemonSet, DaemonSetStatus } from '../../objects/generated/apps-v1.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import { isPodAvailable, isPodReady, isPodTerminal, readySinceMs } from '../../objects/pods/lifecycle.ts'
@@ -80,7 +81,7 @@ function settle(view: DaemonSetView, { name, run, keep, pods }: Place, surge: nu
   if (!keep) return { create: [], remove: live.map((pod) => ({ pod })) }
   const over = live.filter(isPodTerminal)
   const running = live.filter((pod) => !isPodTerminal(pod))
-  const remove: PodToDelete[] = over.filter((pod) => view.nowMs - Date.parse(pod.metadata.creationTimestamp ?? '') >= daemonRetryMs || pod.metadata.creationTimestamp === undefined)
+  const remove: PodToDelete[] = over.filter((pod) => view.nowMs - pastMs(Date.parse(pod.metadata.creationTimestamp ?? ''), view.nowMs) >= daemonRetryMs || pod.metadata.creationTimestamp === undefined)
     .map((pod) => ({ pod, event: pod.status?.phase === 'Failed' ? 'FailedDaemonPod' : 'SucceededDaemonPod' }))
   // One of each revision may stand side by side while the new one is not yet available.
   const [oldest, ...others] = surge > 0 ? running.filter((pod) => !isNew(view, pod)) : running

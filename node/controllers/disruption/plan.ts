@@ -1,6 +1,7 @@
 // How many Pods of a disruption budget may go now: the healthy ones beyond those that must stay. Pure.
 // Percentages and maxUnavailable count from the replicas that the Pods' owners want, not from the Pods that there are.
 // Source: Kubernetes concepts, Disruptions; tasks, Specifying a Disruption Budget.
+import { pastMs } from '../../base/ahead.ts'
 import { timestamp } from '../../base/clock.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from '../../objects/generated/policy-v1.ts'
@@ -57,7 +58,7 @@ function unconfirmed(budget: PodDisruptionBudget, pods: readonly Pod[], nowMs: n
   const noted = Object.entries(budget.status?.disruptedPods ?? {})
   return Object.fromEntries(noted.filter(([name, since]) => {
     const pod = pods.find((one) => one.metadata.name === name)
-    return pod !== undefined && pod.metadata.deletionTimestamp === undefined && Date.parse(since) + disruptionUnconfirmedMs > nowMs
+    return pod !== undefined && pod.metadata.deletionTimestamp === undefined && pastMs(Date.parse(since), nowMs) + disruptionUnconfirmedMs > nowMs
   }))
 }
 

@@ -10,20 +10,22 @@ import { deleteObject } from '../writing.ts'
 
 const sweepKey = 'sweep'
 const sweepEveryMs = 60_000
+/** A client whose clock is some hours ahead keeps its Events; those from before the time was set back by days go. */
+const farAheadMs = 86_400_000
 
-/** When the Event was last seen, by the wall clock. */
-export function lastSeenMs(event: Event): number {
+/** When the Event was last seen. Times far ahead of `nowMs` say nothing: it would stay until they have come. */
+export function lastSeenMs(event: Event, nowMs = Number.POSITIVE_INFINITY): number {
   const times = [event.series?.lastObservedTime, event.lastTimestamp, event.eventTime, event.firstTimestamp, event.metadata.creationTimestamp]
   const known = times.filter((time) => time !== undefined && time !== null).map((time) => Date.parse(time))
-  return Math.max(0, ...known.filter((ms) => !Number.isNaN(ms)))
+  return Math.max(0, ...known.filter((ms) => !Number.isNaN(ms) && ms < nowMs + farAheadMs))
 }
 
 /** The controller that lets Events expire. */
 export function eventExpiryController(deps: ControllerDeps): Controller {
   const events = deps.informers.of(eventType)
   const reconcile = async (): Promise<WorkResult> => {
-    const oldestMs = deps.agreedTimeMs() - eventLifeMs
-    for (const event of events.cache.list()) if (lastSeenMs(event) < oldestMs) await deleteObject(deps.client, events, event)
+    const nowMs = deps.agreedTimeMs()
+    for (const event of events.cache.list()) if (lastSeenMs(event, nowMs) < nowMs - eventLifeMs) await deleteObject(deps.client, events, event)
     return { againAfterMs: sweepEveryMs }
   }
   return {

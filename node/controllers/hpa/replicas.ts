@@ -1,6 +1,7 @@
 // How many replicas one resource metric asks for. Pods without a measure or not ready yet dampen the answer: they count as
 // idle when it would grow and as busy when it would shrink, and never turn its direction. Pure.
 // Source: Kubernetes documentation, "Horizontal Pod Autoscaling: algorithm details".
+import { pastMs } from '../../base/ahead.ts'
 import { assert } from '../../../protocol/base/assert.ts'
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
 import { specRequests } from '../../objects/pods/requests.ts'
@@ -52,7 +53,7 @@ function isUnready(pod: Pod, use: PodUse, nowMs: number): boolean {
   const changedMs = Date.parse(condition.lastTransitionTime ?? '') || 0
   const isFalse = condition.status === 'False'
   // While it may still be starting, a measure counts only if it was taken wholly after the Pod became ready.
-  if (startMs + cpuInitializationMs > nowMs) return isFalse || use.atMs < changedMs + use.windowMs
+  if (pastMs(startMs, nowMs) + cpuInitializationMs > nowMs) return isFalse || use.atMs < changedMs + use.windowMs
   return isFalse && startMs + initialReadinessMs > changedMs
 }
 

@@ -1,6 +1,7 @@
 // What a Job has achieved so far: which of its Pods count, how often, and how long the next try waits. Pure.
 // A Pod carries a finalizer until it is counted, so that none is lost or counted twice: its uid is noted in the status first,
 // then the finalizer goes, then the number grows. Source: Kubernetes concepts, Jobs (tracking with finalizers).
+import { pastMs } from '../../base/ahead.ts'
 import type { Job, JobCondition, JobStatus } from '../../objects/generated/batch-v1.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { indexOf, parseIndexes } from '../../objects/pods/indexes.ts'
@@ -159,7 +160,7 @@ export function troubleByIndex(job: Job, pods: readonly Pod[], nowMs: number): R
     const countedPods = list.filter((pod) => !ignoredPods.includes(pod))
     const failures = Math.max(failuresIn(countedPods), ...ignoredPods.map((pod) => annotatedCount(pod, failureCountKey)))
     const ignored = Math.max(...list.map((pod) => annotatedCount(pod, ignoredCountKey) + Number(ignoredPods.includes(pod))))
-    return [index, { failures, ignored, waitMs: waitAfter(list.map(endedMs), failures + ignored, nowMs) }]
+    return [index, { failures, ignored, waitMs: waitAfter(list.map((pod) => endedMs(pod, nowMs)), failures + ignored, nowMs) }]
   }))
 }
 
@@ -176,7 +177,9 @@ export function pendingIndexes(job: Job, progress: Progress, count: number, trou
   return pending
 }
 
-function endedMs(pod: Pod): number {
+const endedMs = (pod: Pod, nowMs: number): number => pastMs(endStampMs(pod), nowMs)
+
+function endStampMs(pod: Pod): number {
   const times = (pod.status?.containerStatuses ?? []).map((status) => status.state?.terminated?.finishedAt).filter((time) => time !== undefined)
   const last = Math.max(...times.map((time) => Date.parse(time)))
   if (Number.isFinite(last)) return last
@@ -187,8 +190,8 @@ function endedMs(pod: Pod): number {
 
 /** How long the next Pod waits because of failures since the last success; it doubles with each of them, ignored ones too. */
 export function backoffMs(job: Job, pods: readonly Pod[], nowMs: number): number {
-  const lastSuccessMs = Math.max(0, ...pods.filter(hasSucceeded).map(endedMs))
-  const failures = pods.filter((pod) => hasFailed(job, pod)).map(endedMs).filter((ms) => ms > lastSuccessMs)
+  const lastSuccessMs = Math.max(0, ...pods.filter(hasSucceeded).map((pod) => endedMs(pod, nowMs)))
+  const failures = pods.filter((pod) => hasFailed(job, pod)).map((pod) => endedMs(pod, nowMs)).filter((ms) => ms > lastSuccessMs)
   return failures.length === 0 ? 0 : waitAfter(failures, failures.length, nowMs)
 }
 

@@ -1,9 +1,10 @@
 // Since when a node has had the taints that do not say so, as those of `kubectl taint` do not. A Pod's `tolerationSeconds` count
-// from then. Whoever takes over the work counts anew, as in Kubernetes.
+// from then. Whoever takes over the work counts anew, as in Kubernetes. A time in the future counts as none.
+import { isAhead } from '../../base/ahead.ts'
 import { type Clock, timestamp } from '../../base/clock.ts'
 import type { Node, Taint } from '../../objects/generated/core-v1.ts'
 
-const isUndated = ({ effect, timeAdded }: Taint): boolean => effect === 'NoExecute' && timeAdded === undefined
+const tellsTime = (time: string | undefined, nowMs: number): time is string => time !== undefined && !isAhead(Date.parse(time), nowMs)
 const identityOf = ({ key, value = '' }: Taint): string => `${key}=${value}`
 
 /** See the head of this file. */
@@ -22,9 +23,11 @@ export class TaintTimes {
     const taints = node.spec?.taints ?? []
     const before = this.#seen.get(name)
     this.forget(name)
+    const nowMs = this.#clock.wallMs()
+    const isUndated = ({ effect, timeAdded }: Taint): boolean => effect === 'NoExecute' && !tellsTime(timeAdded, nowMs)
     if (!taints.some(isUndated)) return node
-    const now = timestamp(this.#clock.wallMs())
-    const times = new Map(taints.filter(isUndated).map(identityOf).map((identity) => [identity, before?.get(identity) ?? now]))
+    const orNow = (time: string | undefined): string => (tellsTime(time, nowMs) ? time : timestamp(nowMs))
+    const times = new Map(taints.filter(isUndated).map(identityOf).map((identity) => [identity, orNow(before?.get(identity))]))
     this.#seen.set(name, times)
     const withTimes = taints.map((taint) => (isUndated(taint) ? { ...taint, timeAdded: times.get(identityOf(taint)) } : taint))
     return { ...node, spec: { ...node.spec, taints: withTimes } }

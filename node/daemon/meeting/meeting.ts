@@ -3,6 +3,7 @@
 // invitation fresh. It holds the lock only to decide, found and publish; joining happens outside, several at once.
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { pastMs } from '../../base/ahead.ts'
 import type { Clock } from '../../base/clock.ts'
 import { ShoalError } from '../../base/errors.ts'
 import type { Startable } from '../../base/lifecycle.ts'
@@ -222,7 +223,8 @@ export class Meeting implements Startable {
       if (published === undefined) return true
       // An invitation names the authority, and the cluster may have got another.
       const isGood = parseInvitation(published.invitation).authorityHash === authorityHash(authority)
-      return published.cluster === file.cluster && (!isGood || published.madeMs + refreshAfterMs < clock.wallMs())
+      const nowMs = clock.wallMs()
+      return published.cluster === file.cluster && (!isGood || pastMs(published.madeMs, nowMs) + refreshAfterMs < nowMs)
     }
     if (!old()) return
     await this.#locked(async () => {

@@ -1,6 +1,7 @@
 // Where a Pod is in its life: active, ready, available, ended. One place for the questions that the ReplicaSet controller,
 // the endpoints controllers, the scheduler and the kubelet all ask.
 // Source: Kubernetes concepts, Pod lifecycle; workloads, Deployments (minReadySeconds).
+import { pastMs } from '../../base/ahead.ts'
 import type { Pod, PodCondition } from '../generated/core-v1.ts'
 
 /** The condition of this type, or undefined. */
@@ -34,7 +35,7 @@ export function readySinceMs(pod: Pod): number | undefined {
 /** Ready for at least `minReadySeconds`. */
 export function isPodAvailable(pod: Pod, minReadySeconds: number, nowMs: number): boolean {
   const sinceMs = readySinceMs(pod)
-  return sinceMs !== undefined && (minReadySeconds === 0 || sinceMs + minReadySeconds * 1000 <= nowMs)
+  return sinceMs !== undefined && (minReadySeconds === 0 || pastMs(sinceMs, nowMs) + minReadySeconds * 1000 <= nowMs)
 }
 
 /** The conditions with this one set. Its transition time changes only with its status. */
