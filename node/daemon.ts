@@ -9,6 +9,7 @@ import { required } from '../protocol/base/assert.ts'
 import { seededRandom } from '../protocol/base/random.ts'
 import type { PeerRole } from '../protocol/base/roles.ts'
 import type { Clock } from './base/clock.ts'
+import { ClusterClock } from './base/cluster-clock.ts'
 import type { ClusterNetwork } from './base/cluster-network.ts'
 import type { Startable } from './base/lifecycle.ts'
 import type { Logger } from './base/logger.ts'
@@ -19,7 +20,7 @@ import { type ControlRoutes, ControlServer } from './daemon/control/control-serv
 import { freshRoutes } from './daemon/control/fresh-routes.ts'
 import { DiskWatch } from './daemon/disk-watch.ts'
 import { Meeting } from './daemon/meeting/meeting.ts'
-import { catchUpTimeoutMs, farewellMs, firstStateTimeoutMs } from './daemon/limits.ts'
+import { catchUpTimeoutMs, farewellMs, firstStateTimeoutMs, timeKnownMs } from './daemon/limits.ts'
 import { Location } from './daemon/location.ts'
 import type { MemberDeps } from './daemon/machine.ts'
 import type { Member } from './daemon/member.ts'
@@ -57,6 +58,7 @@ export type FirstStep = { readonly kind: 'wait' } | { readonly kind: 'init' } | 
 
 /** What every zone gets. */
 interface Ground {
+  /** It shows the cluster's time once the peer runs. */
   readonly clock: Clock
   readonly logger: Logger
   readonly metrics: Metrics
@@ -72,7 +74,7 @@ export async function runDaemon(
 ): Promise<number> {
   const options = readOptions(settingSpecs, { flags, environment: withOptionsFile(environment) })
   const level = logLevels.find((known): known is LogLevel => known === options.logLevel) ?? 'info'
-  const ground: Ground = { clock: systemClock(), logger: createLogger(level), metrics: createMetrics() }
+  const ground: Ground = { clock: new ClusterClock(systemClock()), logger: createLogger(level), metrics: createMetrics() }
   const ended = Promise.withResolvers<number>()
   const daemon = new Daemon(ground, options, peerThread, { end: ended.resolve, fail: ended.reject })
   const releaseShells = keepShells()
@@ -311,7 +313,7 @@ class Daemon {
     const [address = this.#address] = location.internal()
     const trim = (): void => void trimAllocator(logger.child('daemon'))
     if (role === 'guest') {
-      const { runGuest } = await import('./daemon/guest.ts')
+      const [{ runGuest }] = await Promise.all([import('./daemon/guest.ts'), peer.time.known(timeKnownMs)])
       this.#lesser = await runGuest(deps, this.#options, address)
       settle(trim)
       loaded()
@@ -339,6 +341,7 @@ class Daemon {
   async #catchUp(peer: Peer, store: StateStore): Promise<void> {
     try {
       await peer.agreed.barrier(catchUpTimeoutMs)
+      await peer.time.known(timeKnownMs)
     } catch (error) {
       if (!noAgreement.is(error) || error.details.reason === 'stopped') throw error
       this.#ground.logger.warn('not level with a majority yet; serving from the own copy', { error })

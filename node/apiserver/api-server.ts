@@ -167,6 +167,7 @@ export class ApiServer implements Startable {
     this.#listeners = options.addresses.map(() => new Listener(options.serving, {
       serve: (exchange) => cohorts.join().then(() => front.serve(exchange)),
       accepted: () => cohorts.accepted(),
+      nowMs: () => deps.clock.wallMs(),
       upgrade: (request, socket, head) => void this.#upgrades.handle(request, socket, head),
     }, connections))
   }

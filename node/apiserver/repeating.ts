@@ -27,7 +27,7 @@ export async function repeatRequest(call: Call, { scheme, options }: Upstream, m
     accept: '*/*', 'user-agent': call.userAgent, ...(call.body.contentType === '' ? {} : { 'content-type': call.body.contentType }),
     ...requestHeaders(call.headers ?? {}), host: `${options.host}:${options.port}`, ...length, ...more,
   }
-  const answer = await send(scheme, { ...options, method: call.method, headers, agent: false, signal: call.signal(), timeout: kubeletConnectTimeoutMs }, Readable.from(pieces))
+  const answer = await send(scheme, { ...options, method: call.method, headers, agent: options.agent ?? false, signal: call.signal(), timeout: kubeletConnectTimeoutMs }, Readable.from(pieces))
   const { 'content-type': contentType = 'application/octet-stream', ...passed } = answerHeaders(answer.headers)
   return { kind: 'stream', code: answer.statusCode ?? 502, contentType: String(contentType), headers: passed, chunks: answer }
 }
@@ -105,7 +105,7 @@ export type Raised = { readonly answer: IncomingMessage; readonly socket: Duplex
 /** Asks another server to upgrade a connection. Throws ServiceUnavailable if nobody answers. The connection serves nothing else, whatever comes of it (CVE-2018-1002105). */
 export function raiseConnection({ scheme, options }: Upstream, headers: OutgoingHttpHeaders): Promise<Raised> {
   return new Promise((resolve, reject) => {
-    const sent = (scheme === 'https' ? requestHttps : requestHttp)({ ...options, method: 'GET', headers: { ...headers, host: `${options.host}:${options.port}` }, agent: false, timeout: kubeletConnectTimeoutMs })
+    const sent = (scheme === 'https' ? requestHttps : requestHttp)({ ...options, method: 'GET', headers: { ...headers, host: `${options.host}:${options.port}` }, agent: options.agent ?? false, timeout: kubeletConnectTimeoutMs })
     sent.on('upgrade', (answer, socket, head) => {
       socket.setTimeout(0)
       resolve({ answer, socket, head })

@@ -66,7 +66,7 @@ export class ClusterAccess {
     if (host === undefined) return undefined
     const { authority, node: own } = this.#deps.peer.identity
     const port = found?.status?.daemonEndpoints?.kubeletEndpoint?.Port ?? this.#deps.kubeletPort
-    return { host, port, ca: authority, serverName: node, certificate: own.certificate, privateKey: own.privateKey }
+    return { host, port, ca: authority, serverName: node, certificate: own.certificate, privateKey: own.privateKey, clock: this.#deps.clock }
   }
 
   /** The same for the API of a full peer, which listens on `port` as this one does. */

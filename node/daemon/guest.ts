@@ -4,6 +4,7 @@ import { createClient } from '../client/client.ts'
 import { Informers } from '../client/informers.ts'
 import { remoteTransport } from '../client/remote-transport.ts'
 import { nodes, pods, services } from '../client/resource-types.ts'
+import { dialMachine } from '../identity/machine-dial.ts'
 import { DataDirectory } from '../peer/data-directory.ts'
 import type { Peer } from '../peer/peer.ts'
 import { ClusterAccess } from './cluster-access.ts'
@@ -33,7 +34,10 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
   const hosts = (): readonly string[] => fullPeerHosts(peer, (bound) => random.integer(bound))
   const api = remoteTransport({
     servers: () => hosts().map((host) => `https://${host}:${apiPort}`),
-    credentials: () => ({ ca: peer.identity.authority, certificate: peer.identity.node.certificate, key: peer.identity.node.privateKey }),
+    credentials: () => ({
+      ca: peer.identity.authority, certificate: peer.identity.node.certificate, key: peer.identity.node.privateKey,
+      dial: (target, refuse) => dialMachine(target, clock, refuse),
+    }),
     cacheDirectory: new DataDirectory(options.dataDirectory).answers, clock, logger: logger.child('client'),
   })
   await run({ start: () => Promise.resolve(), stop: () => api.close() })

@@ -99,3 +99,6 @@ export const doctorAnswerMs = 5_000
 export const moveAnswerMs = 10_000
 /** Of a machine's networks so many are looked at when the tunnel's range is chosen. */
 export const offeredNetworksMost = 256
+
+/** A daemon that starts waits so long to hear the cluster's time. Then it goes by its machine's clock until it has. */
+export const timeKnownMs = 5_000

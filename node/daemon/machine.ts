@@ -19,6 +19,7 @@ import { listsImage, namesImage } from '../kubelet/images/names.ts'
 import { createKubelet } from '../kubelet/kubelet.ts'
 import { callRecorder } from '../kubelet/runtime/call-metrics.ts'
 import { criRuntime } from '../kubelet/runtime/cri.ts'
+import { atClusterTime } from '../kubelet/runtime/runtime-times.ts'
 import type { Kubelet, ServerCertificates } from '../kubelet/types.ts'
 import { Network } from '../network/network.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
@@ -120,7 +121,7 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
     store, peer, clock, random, logger: logger.child('daemon'), options, nodes: () => access.nodes(), endpoint: (node) => access.endpoint(node),
     client: role === 'guest' ? undefined : api.events,
   })
-  const runtime = criRuntime(options.criEndpoint, callRecorder(metrics))
+  const runtime = atClusterTime(criRuntime(options.criEndpoint, callRecorder(metrics)), peer.time.clock)
   // After the kubelet, and with all that nobody waits for any more, as the pull of an image: it would keep the process.
   await run({ start: () => Promise.resolve(), stop: () => Promise.resolve(runtime.close()) })
   const imagePeers = new ImagePeers({ membership: fullPeers(peer), find: (node) => access.endpoint(node), self: name })

@@ -7,7 +7,7 @@ import { request } from 'node:https'
 import { dirname } from 'node:path'
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import type { KubeletConnections, KubeletEndpoint } from '../apiserver/kubelets/kubelet-connection.ts'
+import { type KubeletConnections, type KubeletEndpoint, requestTo } from '../apiserver/kubelets/kubelet-connection.ts'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import type { MembershipView, MemberView } from '../base/views.ts'
@@ -31,7 +31,7 @@ function openKubelet(node: string, at: KubeletEndpoint, options: CallOptions): P
   return new Promise((resolve, reject) => {
     const fail = (reason: string, cause?: unknown): void => reject(otherPeerFailed.make({ peer: node, reason }, cause))
     const outgoing = request(
-      { host: at.host, port: at.port, servername: at.serverName, ca: at.ca, cert: at.certificate, key: at.privateKey, method: options.method, path: options.path, timeout: options.timeoutMs, signal: options.signal },
+      { ...requestTo(at), method: options.method, path: options.path, timeout: options.timeoutMs, signal: options.signal },
       resolve,
     )
     outgoing.setSocketKeepAlive(true, keepAliveMs)

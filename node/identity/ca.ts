@@ -2,7 +2,7 @@
 // The x509 library is loaded on first use: it takes a fifth of a second that a restarting daemon does not need.
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, randomBytes, webcrypto, X509Certificate } from 'node:crypto'
 import { certificateRefused } from './errors.ts'
-import { backdateMs, caLifeDays } from './limits.ts'
+import { alwaysMs, caRenewDays, neverMs } from './limits.ts'
 
 /** A certificate and its private key, both PEM. */
 export interface KeyedCertificate {
@@ -53,16 +53,16 @@ export function serialNumber(): string {
   return bytes.toString('hex')
 }
 
-/** Makes a cluster's authority. `cluster` goes into its name, so that people can tell two apart. */
-export async function createAuthority(cluster: string, nowMs: number): Promise<KeyedCertificate> {
+/** Makes a cluster's authority, which is valid whatever a clock shows. `cluster` goes into its name, so that people can tell two apart. */
+export async function createAuthority(cluster: string, _nowMs?: number): Promise<KeyedCertificate> {
   const x509 = await loadX509()
   const privateKey = createPrivateKeyPem()
   const keys = await webKeys(privateKey)
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: serialNumber(),
     name: `CN=shoal-${cluster.slice(0, 8)}`,
-    notBefore: new Date(nowMs - backdateMs),
-    notAfter: new Date(nowMs + caLifeDays * 86_400_000),
+    notBefore: new Date(alwaysMs),
+    notAfter: new Date(neverMs),
     signingAlgorithm: signatureAlgorithm,
     keys,
     extensions: [
@@ -75,17 +75,23 @@ export async function createAuthority(cluster: string, nowMs: number): Promise<K
   return { certificate: `${certificate.toString('pem')}\n`, privateKey }
 }
 
+/** Whether an authority's certificate (PEM) is not valid yet, or ends soon. Those of earlier releases have dates. */
+export function isAuthorityDue(certificatePem: string, nowMs: number): boolean {
+  const { validFromDate, validToDate } = new X509Certificate(certificatePem)
+  return nowMs < validFromDate.getTime() || nowMs > validToDate.getTime() - caRenewDays * 86_400_000
+}
+
 const authorityUsages = ({ KeyUsageFlags }: typeof import('@peculiar/x509')): number => KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign | KeyUsageFlags.digitalSignature
 
 /** The next authority's certificate, signed by the present one: who trusts only the present one gets from it to the next (RFC 4210, 4.4). */
-export async function vouchFor(present: KeyedCertificate, next: string, nowMs: number): Promise<string> {
+export async function vouchFor(present: KeyedCertificate, next: string, _nowMs?: number): Promise<string> {
   const x509 = await loadX509()
   const [issuer, subject] = [new x509.X509Certificate(present.certificate), new x509.X509Certificate(next)]
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: serialNumber(),
     subject: subject.subject,
     issuer: issuer.subject,
-    notBefore: new Date(nowMs - backdateMs),
+    notBefore: new Date(alwaysMs),
     notAfter: issuer.notAfter,
     signingAlgorithm: signatureAlgorithm,
     publicKey: subject.publicKey,

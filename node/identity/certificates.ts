@@ -7,7 +7,7 @@ import { earlierNetwork } from '../base/cluster-network.ts'
 import { apiAddressOf } from '../objects/services/fixed-addresses.ts'
 import { loadX509, serialNumber, signatureAlgorithm, webKeys, type KeyedCertificate } from './ca.ts'
 import { certificateRefused, nodeNameInvalid } from './errors.ts'
-import { adminLifeDays, backdateMs, certificateLifeDays, nodeNameMaxChars, renewEarliestShare, renewLatestShare } from './limits.ts'
+import { adminLifeDays, alwaysMs, backdateMs, certificateLifeDays, nodeNameMaxChars, renewEarliestShare, renewLatestShare } from './limits.ts'
 import { frontProxy, mastersGroup, nodesGroup, uidAttribute } from './users.ts'
 
 /** A subject alternative name. */
@@ -134,8 +134,17 @@ export async function createCsr(privateKeyPem: string): Promise<string> {
   return csr.toString('pem')
 }
 
+/** An authority, and how it signs. */
+export interface Issuer extends KeyedCertificate {
+  /**
+   * What it signs is valid since 1970, so that it does not matter if the time was ahead then, or a client's clock is behind. Earlier
+   * releases would renew such a certificate without end, and so would the programs that ask for those of users.
+   */
+  readonly omitsStart?: boolean
+}
+
 /** Signs with the cluster's authority; answers the certificate as PEM. Throws SHOAL_CERTIFICATE_REFUSED for a bad request. */
-export async function issueCertificate(authority: KeyedCertificate, request: CertificateRequest, nowMs: number): Promise<string> {
+export async function issueCertificate(authority: Issuer, request: CertificateRequest, nowMs: number): Promise<string> {
   const x509 = await loadX509()
   let csr
   try {
@@ -151,7 +160,7 @@ export async function issueCertificate(authority: KeyedCertificate, request: Cer
     serialNumber: serialNumber(),
     subject: [{ CN: [request.commonName] }, ...request.organizations.map((name) => ({ O: [name] })), ...(request.uid === undefined ? [] : [{ [uidAttribute]: [request.uid] }])],
     issuer: issuer.subject,
-    notBefore: new Date(nowMs - backdateMs),
+    notBefore: new Date(authority.omitsStart === true ? alwaysMs : nowMs - backdateMs),
     // Never beyond the authority's own end, or clients would refuse the chain.
     notAfter: new Date(Math.min(nowMs + request.days * 86_400_000, issuer.notAfter.getTime())),
     signingAlgorithm: signatureAlgorithm,
@@ -181,7 +190,7 @@ export interface NodeRequest {
 }
 
 /** Both certificates of a member; a witness serves no API. Throws SHOAL_CERTIFICATE_REFUSED. */
-export async function issueNode(authority: KeyedCertificate, request: NodeRequest, nowMs: number, servesApi = true): Promise<{ readonly node: string; readonly serving: string }> {
+export async function issueNode(authority: Issuer, request: NodeRequest, nowMs: number, servesApi = true): Promise<{ readonly node: string; readonly serving: string }> {
   const { peer, name, hosts, apiAddress, nodeCsr, servingCsr } = request
   const dnsNames = hosts.filter((host) => isIP(host) === 0)
   return {
@@ -191,13 +200,13 @@ export async function issueNode(authority: KeyedCertificate, request: NodeReques
 }
 
 /** A certificate for people, which `askedBy` had made: member of the group that may do everything. Throws SHOAL_CERTIFICATE_REFUSED. */
-export function issueClient(authority: KeyedCertificate, commonName: string, csr: string, nowMs: number, askedBy?: string): Promise<string> {
+export function issueClient(authority: Issuer, commonName: string, csr: string, nowMs: number, askedBy?: string): Promise<string> {
   const request = { commonName, organizations: [mastersGroup], names: askedBy === undefined ? [] : [askedByUrl(askedBy)], days: adminLifeDays, usage: 'client' as const, csr }
   return issueCertificate(authority, request, nowMs)
 }
 
 /** A certificate with which the API server of `askedBy` passes requests on to others. Throws SHOAL_CERTIFICATE_REFUSED. */
-export function issueFrontProxy(authority: KeyedCertificate, csr: string, nowMs: number, askedBy: string): Promise<string> {
+export function issueFrontProxy(authority: Issuer, csr: string, nowMs: number, askedBy: string): Promise<string> {
   return issueCertificate(authority, { commonName: frontProxy, organizations: [], names: [askedByUrl(askedBy)], days: certificateLifeDays, usage: 'client', csr }, nowMs)
 }
 
@@ -227,10 +236,12 @@ export function verifyNodeCertificate(certificatePem: string, authorityPem: stri
   return name
 }
 
-/** Whether a certificate should be replaced now. `spread` in [0, 1) is fixed per peer, so that not all renew at once. Pure. */
+/** Whether a machine's certificate should be replaced now, for its age or because it was signed in the future. `spread` in [0, 1) is fixed per peer, so that not all renew at once. Pure. */
 export function renewalDue(validFromMs: number, validToMs: number, spread: number, nowMs: number): boolean {
   const share = renewEarliestShare + (renewLatestShare - renewEarliestShare) * spread
-  return nowMs >= validFromMs + (validToMs - validFromMs) * share
+  // One that is valid since 1970 tells by its end when it was signed.
+  const fromMs = validFromMs > alwaysMs ? validFromMs : validToMs - certificateLifeDays * 86_400_000 - backdateMs
+  return nowMs < fromMs || nowMs >= fromMs + (validToMs - fromMs) * share
 }
 
 /** When a PEM certificate begins and ends, milliseconds since 1970. */

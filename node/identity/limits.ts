@@ -1,8 +1,17 @@
 // Named limits of identity: life times of certificates and invitations, and sizes of what strangers may send us.
 // What happens at each limit stands beside it; nothing here depends on the size of the cluster.
 
-/** Life of the cluster's CA certificate; `shoal doctor` warns in its last year. */
+/** Life of the CA certificates that earlier releases made. */
 export const caLifeDays = 3650
+
+/** The end of a certificate that has none (RFC 5280, 4.1.2.5). The CA's has none: it ends when the keys are rotated. */
+export const neverMs = Date.UTC(9999, 11, 31, 23, 59, 59)
+
+/** The start of certificates that no clock is to take for not valid yet. */
+export const alwaysMs = 0
+
+/** A CA certificate that ends sooner is replaced. Kubeconfigs that know only this one end within a year, so none outlives it. */
+export const caRenewDays = 2 * 365
 
 /** Life of a peer's certificates. They renew while running, so this bounds only how long a stolen one serves. */
 export const certificateLifeDays = 90
@@ -17,7 +26,7 @@ export const tokenMostSeconds = 365 * 24 * 3600
 export const endlessSeconds = 2 ** 32
 
 /**
- * Certificates and tokens start this long before they are signed. What a machine whose clock is hours ahead signs must serve
+ * Certificates of users, and tokens, start this long before they are signed. What a machine whose clock is hours ahead signs must serve
  * at once on all others, or a wrong clock would take away more than the machine that has it. A start in the past gives
  * nobody anything: what was not signed yet cannot be shown.
  */

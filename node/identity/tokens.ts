@@ -153,7 +153,10 @@ export class Tokens {
     if (!this.#remembered.has(digest)) this.#remember(digest, claims)
     const nowMs = this.#deps.clock.wallMs()
     const common = claims.audiences.filter((audience) => audiences.includes(audience))
-    if (nowMs >= claims.expiresMs || nowMs + 10_000 < claims.notBeforeMs || common.length === 0) return undefined
+    // Nobody renews the token in a Secret, so it counts also if the time was ahead when it was signed.
+    const isInSecret = !('groups' in claims.subject) && claims.subject.bound?.kind === 'Secret'
+    const isEarly = nowMs + 10_000 < claims.notBeforeMs && !isInSecret
+    if (nowMs >= claims.expiresMs || isEarly || common.length === 0) return undefined
     if (!this.#bindingsHold(claims.subject)) return undefined
     return { user: userOf(claims), audiences: common, expiresMs: claims.expiresMs }
   }

@@ -183,11 +183,17 @@ export const joinPatienceMs = 5 * 60_000
 /** Joiners that are being told so at a time; further ones are closed without a word. */
 export const joinTurnedAway = 64
 
-/** Clocks of joiner and member may differ by this much; more is refused, naming the machine to look at. */
+/** Below `timeLevel`, clocks of joiner and member may differ by this much; more is refused, naming the machine to look at. */
 export const joinClockSkewMs = 5 * 60_000
 
-/** This machine's clock and the leader's differ by more: it is told. Above what a slow write takes. */
-export const clockDisagreesMs = 60_000
+/** The peer thread is told the cluster's time again when that has moved by so much. */
+export const timeToldMs = 250
+
+/** A setting back of the agreed time is given up after so long, and tried again. */
+export const setBackTimeoutMs = 5_000
+
+/** How often the leader looks at the dates of the authority's certificate. */
+export const authorityLookMs = 20_000
 
 /** Writes that wait for their result here; more are refused as overloaded. */
 export const pendingProposals = 10_000

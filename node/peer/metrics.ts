@@ -11,7 +11,7 @@ export const leaseLeft = gauge(
 )
 
 export const clockAheadGauge = gauge(
-  'shoal_peer_clock_ahead_seconds', "How far this machine's clock was ahead of the time that the leader gave to this peer's last write.",
+  'shoal_peer_clock_ahead_seconds', "How far this machine's clock is ahead of the cluster's time; negative if it is behind.",
 )
 
 export const diskFullGauge = gauge('shoal_peer_disk_full', '1 while the disk under the log is full and this peer takes no part in writes, 0 otherwise.')

@@ -7,11 +7,12 @@ import type { PeerRole } from '../../protocol/base/roles.ts'
 import type { EngineStatus, PeerRecord } from '../../protocol/engine/types.ts'
 import type { Transaction, TransactionResult } from '../../protocol/message/transaction.ts'
 import { every, type Timer } from '../base/clock.ts'
+import { ClusterClock } from '../base/cluster-clock.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import { Answering } from './answering.ts'
 import { Agreement } from './writes/agreement.ts'
 import { Asking, type Reply } from './writes/asking.ts'
-import { ClockWatch } from './writes/clock-watch.ts'
+import { ClusterTime } from './time/cluster-time.ts'
 import { ClusterKeys } from './keys/cluster-keys.ts'
 import { coreOptions } from './thread/core-options.ts'
 import type { ClusterFile, PeerIdentity } from './data-directory.ts'
@@ -40,6 +41,7 @@ import { Signing } from './keys/signing.ts'
 import { StateComparison } from './snapshots/state-comparison.ts'
 import { SnapshotDesk } from './snapshots/snapshot-desk.ts'
 import { SnapshotIntake } from './snapshots/snapshot-intake.ts'
+import { stateAsideDropper } from './snapshots/state-aside.ts'
 import { enterRecords } from './thread-metrics.ts'
 import { startError } from './thread/start-failure.ts'
 import type { Link, Order, Report } from './types.ts'
@@ -55,7 +57,7 @@ export class Peer implements Startable {
   readonly lease: OwnLease
   readonly takeover: Takeover
   readonly agreed: Agreement
-  readonly clocks: ClockWatch
+  readonly time: ClusterTime
   readonly survivors: Survivors
   /** The cluster's keys, as far as this peer can open them. */
   readonly keys: ClusterKeys
@@ -94,23 +96,27 @@ export class Peer implements Startable {
   #timers: readonly Timer[] = []
   #started: PromiseWithResolvers<void> | undefined
   #stopped: PromiseWithResolvers<void> | undefined
-  #hasAside: boolean
+  readonly #dropAside: () => void
   #failing = false
   #removed = false
   #hadQuorum = false
 
   constructor(deps: PeerDeps, settings: PeerSettings) {
-    this.#deps = deps
+    const clock = ClusterClock.of(deps.clock)
+    this.#deps = { ...deps, clock }
     this.#settings = settings
     this.#identity = new OwnIdentity(deps)
-    this.#hasAside = deps.directory.hasStateAside()
-    const { store, clock, logger, metrics } = deps
+    this.#dropAside = stateAsideDropper(deps.directory, deps.logger)
+    const { store, logger, metrics } = deps
     const { key, file } = this.#identity.now
     const self = key.peerId
     this.members = new Members()
     this.works = new Works(self)
     this.lease = new OwnLease(self, clock)
-    this.clocks = new ClockWatch({ clock, logger, metrics })
+    this.time = new ClusterTime({
+      store, clock, logger, metrics, file: () => this.identity.file, leader: () => this.status()?.leader, moved: () => this.renewal.doubt(),
+      ask: (to, frame) => this.ask(to, frame), commit: (transaction, timeoutMs) => this.commit(transaction, timeoutMs), send: (order) => this.#link?.send(order),
+    }, self)
     const counter = new ProposalCounter(deps.directory.counter, file.ran > 0 ? afterLoss(clock.wallMs()) : 1)
     this.agreed = new Agreement({ store, clock, metrics, counter, send: (order, transfer) => this.#link?.send(order, transfer) }, self)
     this.#snapshots = new SnapshotDesk({ store, clock, keeps: (peer) => keptBy(this.#peers.find((record) => record.peer === peer)?.role ?? 'witness') })
@@ -120,7 +126,7 @@ export class Peer implements Startable {
     })
     const commit = this.commit.bind(this)
     const { cluster, incarnation, left } = file
-    this.#records = new OwnRecords({ ...deps, commit })
+    this.#records = new OwnRecords({ ...this.#deps, commit })
     this.#levels = new FeatureLevels({ store, clock, logger, commit }, self, settings.featureLevel ?? highestLevel)
     this.#asking = new Asking({ clock, send: (order) => this.#link?.send(order) })
     const ask = this.ask = this.#asking.ask.bind(this.#asking)
@@ -162,11 +168,12 @@ export class Peer implements Startable {
     this.survivors = new Survivors({
       directory: deps.directory, store, clock, logger, members: this.members, version: settings.version,
       identity: () => this.identity, status: () => this.status(), peers: () => this.#peers,
-      ask, opensKeys: () => this.keys.authority() !== undefined, recover: deps.recover, left: (error) => this.#fail(error),
+      ask, sharesTime: () => this.time.isShared, opensKeys: () => this.keys.authority() !== undefined, recover: deps.recover, left: (error) => this.#fail(error),
     })
     this.#answering = new Answering({
       logger, refusals, peers: () => this.#peers, send: (order, transfer) => this.#link?.send(order, transfer), desk, snapshots: this.#snapshots, intake: this.#intake,
       questions: [
+        (from, frame) => this.time.answer(from, frame),
         (from, frame) => this.#guestDesk?.answer(from, frame) ?? this.#guest?.answer(frame), (_from, frame) => this.comparison.answer(frame), (_from, frame) => this.takeover.answer(frame),
         (from, frame) => this.signing.answer(from, frame), (from, frame) => deps.machine?.asked(from, frame), (from, frame) => this.agreed.toldOfDisk(from, frame) ?? this.#follower?.asked?.(from, frame),
       ],
@@ -247,7 +254,7 @@ export class Peer implements Startable {
     this.#followAuthority()
     const started = Promise.withResolvers<void>()
     this.#started = started
-    const options = coreOptions(this.#deps, this.identity, this.#settings)
+    const options = { ...coreOptions(this.#deps, this.identity, this.#settings), timeOffsetMs: this.time.entryOffsetMs }
     // Noted before the log is made: a log that is missed for nothing only delays a vote, one that is not missed may repeat one.
     if (options.role !== 'guest') this.#identity.note({ ran: options.cluster.incarnation })
     this.#notices = new Notices(options.boards, (order) => this.#link?.send(order), (status) => this.#stands(status))
@@ -294,11 +301,12 @@ export class Peer implements Startable {
 
   #beat(): void {
     this.#notices?.beat(this.works.reports())
+    this.time.tick()
     if (!this.agreed.quorum()) return
     this.#hadQuorum = true
     void this.keys.reseal(this.status()?.leader)
     void this.#move()
-    void this.rotation.tick(this.status()?.leader)
+    if (this.time.isKnown) void this.rotation.tick(this.status()?.leader)
     void this.#levels.tick(this.status()?.role === 'leader' && this.identity.file.role !== 'witness')
     // A machine that was switched off for a year does not wait with certificates that have ended.
     this.renewal.untilDone()
@@ -307,8 +315,9 @@ export class Peer implements Startable {
   /** How the engine stands. */
   #stands(status: EngineStatus): void {
     const { metrics, clock } = this.#deps
-    const hadQuorum = this.agreed.quorum()
+    const [hadQuorum, hadLeader] = [this.agreed.quorum(), this.status()?.leader]
     this.agreed.told(status)
+    if (status.leader !== hadLeader) this.time.tick()
     this.#guest?.told(status)
     if (!hadQuorum && this.agreed.quorum()) void this.#move()
     metrics.gauge(leaseLeft).set({}, Math.max(0, status.leaseUntilMs - clock.bootMs()) / 1_000)
@@ -401,18 +410,6 @@ export class Peer implements Startable {
     // Whoever joins or comes back now finds the others by this table.
     void this.#move()
     void this.renewal.look()
-  }
-
-  /** A damaged state was kept in case that nobody has another. There is a whole one now, or it only lacks the room. */
-  #dropAside(): void {
-    if (!this.#hasAside) return
-    this.#hasAside = false
-    try {
-      this.#deps.directory.dropStateAside()
-    } catch (error) {
-      // The disk that damaged it may not let go of it either.
-      this.#deps.logger.warn('what is left of a damaged state could not be removed', { error })
-    }
   }
 
   /** It runs on, so that its state and logs can still be looked at, and says on every occasion what it is; its Pods end. */

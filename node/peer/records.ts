@@ -1,7 +1,7 @@
 // Records that the peer zone keeps in the agreed state under /shoal/: their keys, their JSON and how they are read back.
 // Records are read with care, since a newer peer may have written them: unknown fields stay unread, broken ones are skipped.
 import type { PeerRecord, SystemState } from '../../protocol/engine/types.ts'
-import { assignmentPrefix, dataKeysPrefix, featureLevelKey, levelsPrefix, peerNamesPrefix, peersPrefix, removedPrefix, upgradePrefix, upgradeReportsPrefix } from '../../protocol/state/rows.ts'
+import { assignmentPrefix, dataKeysPrefix, featureLevelKey, levelsPrefix, peerNamesPrefix, peersPrefix, removedPrefix, timeKey, upgradePrefix, upgradeReportsPrefix } from '../../protocol/state/rows.ts'
 import type { Assignment } from '../../protocol/message/ownership.ts'
 import type { Condition, Write } from '../../protocol/message/transaction.ts'
 import { peerRole, type PeerRole } from '../../protocol/base/roles.ts'
@@ -54,7 +54,7 @@ export const invitationUsesPrefix = (id: string): string => `/shoal/invitation-u
  * on these keys only. Neither objects nor keys of the cluster are among them.
  */
 export function isWitnessed(key: string): boolean {
-  return witnessedPrefixes.some((prefix) => key.startsWith(prefix)) || key === clusterKey || key === featureLevelKey
+  return witnessedPrefixes.some((prefix) => key.startsWith(prefix)) || key === clusterKey || key === featureLevelKey || key === timeKey
 }
 
 /**
@@ -82,7 +82,7 @@ export interface ClusterRecord {
 const witnessedPrefixes = [peersPrefix, removedPrefix, assignmentPrefix, invitationsPrefix, levelsPrefix, upgradePrefix, '/shoal/invitation-uses/', peerNamesPrefix]
 export const forGuestsPrefixes: readonly string[] = [peersPrefix, removedPrefix, levelsPrefix, upgradePrefix]
 /** The record of the authority has its private key sealed in it, and guests get it without that. */
-export const forGuestsKeys: readonly string[] = [clusterKey, featureLevelKey, authorityKey]
+export const forGuestsKeys: readonly string[] = [clusterKey, featureLevelKey, authorityKey, timeKey]
 
 /** A JSON object of which nothing is known yet: each field has to be checked before it is used. */
 export type Json = { readonly [field: string]: unknown }

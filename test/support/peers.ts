@@ -70,6 +70,7 @@ export class TestCluster {
   readonly #metrics: Metrics
   readonly #maxVoters: number
   readonly #threads: boolean
+  readonly #clocksOffMs = new Map<string, number>()
   #starts = 0
   /** Where each peer listened at first: it comes back to the same port. */
   readonly #addresses = new Map<string, readonly string[]>()
@@ -86,6 +87,15 @@ export class TestCluster {
     aheadMs.now += ms
   }
 
+  /** From now on this machine's own clock is so far ahead. */
+  setClock(name: string, offMs: number): void {
+    this.#clocksOffMs.set(name, offMs)
+  }
+
+  #clockOf(name: string): Clock {
+    return { ...clock, wallMs: () => clock.wallMs() + (this.#clocksOffMs.get(name) ?? 0) }
+  }
+
   directory(name: string): DataDirectory {
     return new DataDirectory(join(this.root, name))
   }
@@ -97,7 +107,7 @@ export class TestCluster {
   }
 
   async init(name: string, featureLevel = highestLevel): Promise<TestPeer> {
-    await initCluster(this.directory(name), { name, addresses: [], hosts: [], zone: '' }, clock)
+    await initCluster(this.directory(name), { name, addresses: [], hosts: [], zone: '' }, this.#clockOf(name))
     return this.start(name, featureLevel)
   }
 
@@ -107,13 +117,13 @@ export class TestCluster {
     // An invitation is a write, which is refused at once while the peers that have just started elect a leader.
     await eventually('a majority', () => this.get(through).peer.agreed.quorum(), 30_000)
     const text = await this.invite(through, { ...oneDay, role })
-    await joinCluster(this.directory(name), text, { name, addresses: [], hosts: [], zone: '' }, clock)
+    await joinCluster(this.directory(name), text, { name, addresses: [], hosts: [], zone: '' }, this.#clockOf(name))
     return this.start(name)
   }
 
   invite(through: string, terms: InvitationTerms = oneDay): Promise<string> {
     const { store, peer } = this.get(through)
-    return invite({ store, clock, commit: peer.agreed.commit.bind(peer.agreed), own: () => ({ peer: peer.peerId, addresses: peer.addresses() }) }, peer.identity.authority, terms)
+    return invite({ store, clock: peer.time.clock, commit: peer.agreed.commit.bind(peer.agreed), own: () => ({ peer: peer.peerId, addresses: peer.addresses() }) }, peer.identity.authority, terms)
   }
 
   /** `featureLevel`: of the build that the peer plays. */
@@ -125,8 +135,8 @@ export class TestCluster {
     const store = await openStore({ clock, logger, metrics: noMetrics }, { directory: directory.state, ...(keeps === undefined ? {} : { keeps }) })
     const listen = this.#addresses.get(name) ?? [`/ip4/127.0.0.1/tcp/${await reservePort()}`]
     this.#addresses.set(name, listen)
-    const start: PeerDeps['thread'] = this.#threads ? (core, ended) => new PeerThread().start(core, ended) : inline(logger, this.#metrics)
-    const peer = new Peer({ store, directory, clock, logger, metrics: this.#metrics, thread: start, failed: (error) => this.#failed(name, error, logger), recover: () => { this.recovering.add(name) }, roleChanged: () => this.#restart(name) }, {
+    const start: PeerDeps['thread'] = this.#threads ? (core, ended) => new PeerThread().start(core, ended) : inline(this.#clockOf(name), logger, this.#metrics)
+    const peer = new Peer({ store, directory, clock: this.#clockOf(name), logger, metrics: this.#metrics, thread: start, failed: (error) => this.#failed(name, error, logger), recover: () => { this.recovering.add(name) }, roleChanged: () => this.#restart(name) }, {
       listen, advertise: [], maxVoters: this.#maxVoters, works: ['controllers', 'scheduler'], seed: 1 + this.#starts++, version: 'test', featureLevel,
     })
     const made = { name, directory, store, peer }
@@ -225,9 +235,9 @@ export class TestCluster {
   }
 }
 
-function inline(logger: Logger, metrics: Metrics): PeerDeps['thread'] {
+function inline(own: Clock, logger: Logger, metrics: Metrics): PeerDeps['thread'] {
   return startInline({
-    clock, logger, metrics, soon: atEndOfTurn,
+    clock: own, logger, metrics, soon: atEndOfTurn,
     createEngine: (options, recovered, random) => createEngine({ ...options, damagedQuietMs }, recovered, random), createGuestEngine,
     openLog: async ({ logDirectory, logExpected, mark }, self) =>
       joinLogAndState(await openLog({ clock, metrics: noMetrics }, { directory: logDirectory, expected: logExpected }), mark, logger, self),

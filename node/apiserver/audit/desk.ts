@@ -8,7 +8,7 @@ import type { Json, JsonObject } from '../../objects/json.ts'
 import { passesFilter } from '../../objects/team/audit-filter.ts'
 import { teamPaths } from '../../objects/team/settings.ts'
 import type { Answer, Call } from '../call.ts'
-import type { KubeletEndpoint } from '../kubelets/kubelet-connection.ts'
+import { type KubeletEndpoint, requestTo } from '../kubelets/kubelet-connection.ts'
 import { badRequest, methodNotAllowed, notFound, serviceUnavailable } from '../status.ts'
 import { peerTimeoutMs } from './limits.ts'
 import type { LogFiles } from './log-files.ts'
@@ -49,9 +49,8 @@ async function ownLog(files: LogFiles, query: URLSearchParams): Promise<JsonObje
 }
 
 function otherLog(at: KubeletEndpoint, call: Call): Promise<Answer> {
-  const { host, port, serverName: servername, ca, certificate: cert, privateKey: key } = at
   const limit = AbortSignal.timeout(peerTimeoutMs)
-  const options = { host, port, servername, ca, cert, key, path: `${call.path}?${call.query}`, signal: AbortSignal.any([limit, call.signal()]) }
+  const options = { ...requestTo(at), path: `${call.path}?${call.query}`, signal: AbortSignal.any([limit, call.signal()]) }
   return new Promise<Answer>((resolve, reject) => {
     request(options, (answer) => {
       const code = answer.statusCode ?? 502

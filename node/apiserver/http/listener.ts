@@ -8,7 +8,7 @@ import type { Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import type { ClientCertificate } from '../../identity/authentication.ts'
 import { keyExchange } from '../../platform/key-exchange.ts'
-import { dropUnsigned } from '../../platform/tls-clients.ts'
+import { dropUnsigned, judgeClient } from '../../platform/tls-clients.ts'
 import { cannotListen } from '../errors.ts'
 import { clientCertificate, connectionOf, exchangeOfHttp1, exchangeOfHttp2 } from '../exchange.ts'
 import type { Exchange } from '../exchange.ts'
@@ -27,6 +27,8 @@ export interface ListenerHandlers {
   readonly serve: (exchange: Exchange) => Promise<void>
   /** A client has connected. */
   readonly accepted?: () => void
+  /** The time at which clients' certificates are judged; the machine's when absent. */
+  readonly nowMs?: () => number
   readonly upgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void
 }
 
@@ -34,8 +36,10 @@ export class Listener {
   readonly #server: Http2SecureServer
   readonly #sockets = new Set<Socket>()
   readonly #sessions = new Set<ServerHttp2Session>()
+  #clientCa: string
 
   constructor(serving: ServingCertificate, handlers: ListenerHandlers, connections?: Connections) {
+    this.#clientCa = serving.clientCa
     this.#server = createSecureServer({
       ...secureContext(serving), allowHTTP1: true, requestCert: true, rejectUnauthorized: false,
       // Unlike Node's other HTTP servers, this one leaves Nagle's algorithm on: a packet would wait up to 40 ms for the receipt of the last.
@@ -61,6 +65,8 @@ export class Listener {
       else socket.destroy()
     })
     server.on('secureConnection', (socket) => this.#track(socket))
+    const { nowMs } = handlers
+    if (nowMs !== undefined) server.prependListener('secureConnection', (socket: TLSSocket) => judgeClient(socket, this.#clientCa, nowMs()))
     server.on('session', (session) => {
       this.#sessions.add(session)
       session.on('close', () => this.#sessions.delete(session))
@@ -94,6 +100,7 @@ export class Listener {
   /** Takes another certificate for new connections, and ends those of clients whose own one no authority vouches for any more. */
   renew(serving: ServingCertificate): void {
     this.#server.setSecureContext(secureContext(serving))
+    this.#clientCa = serving.clientCa
     dropUnsigned(this.#sockets, serving.clientCa)
   }
 

@@ -6,6 +6,7 @@ import type { RequestOptions } from 'node:https'
 import type { Duplex } from 'node:stream'
 import { kubeletConnectTimeoutMs } from '../limits.ts'
 import { failure, internalError } from '../status.ts'
+import { requestTo } from './kubelet-connection.ts'
 import type { StreamTarget } from './target.ts'
 
 /** An upgraded connection, and what the kubelet sent right after its answer. */
@@ -19,11 +20,7 @@ export interface Upgraded {
 const mostRefusalBytes = 8 * 1024
 
 function optionsOf(target: StreamTarget, method: string, headers: { readonly [name: string]: string }): RequestOptions {
-  const { endpoint } = target
-  return {
-    host: endpoint.host, port: endpoint.port, servername: endpoint.serverName, ca: endpoint.ca, cert: endpoint.certificate, key: endpoint.privateKey,
-    method, path: target.path, headers, agent: false, timeout: kubeletConnectTimeoutMs,
-  }
+  return { ...requestTo(target.endpoint, false), method, path: target.path, headers, timeout: kubeletConnectTimeoutMs }
 }
 
 /** A GET whose answer streams. Throws the Status of a refusal. */

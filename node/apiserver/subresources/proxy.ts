@@ -4,6 +4,7 @@ import { stringIn } from '../../objects/access.ts'
 import { serviceNameLabel } from '../../objects/services/endpoints.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { Call } from '../call.ts'
+import { requestTo } from '../kubelets/kubelet-connection.ts'
 import { repeatRequest } from '../repeating.ts'
 import type { Upstream } from '../repeating.ts'
 import { allObjects, findObject } from '../rest.ts'
@@ -46,8 +47,7 @@ const toNode: Find = async ({ kubelets, ...deps }, _target, asked, path) => {
   if (asked.port !== '' && Number(asked.port) !== endpoint.port) throw badRequest('of a node only the port of its kubelet can be reached')
   // What peers ask of each other is not for users, whatever they may do with nodes.
   if (path.startsWith('/shoal/')) throw badRequest('address not allowed')
-  const { host, port, serverName, ca, certificate, privateKey } = endpoint
-  return { scheme: 'https', options: { host, port, ...{ servername: serverName, ca, cert: certificate, key: privateKey }, rejectUnauthorized: true } }
+  return { scheme: 'https', options: { ...requestTo(endpoint, false), rejectUnauthorized: true } }
 }
 
 const finds: { readonly [resource: string]: { readonly kind: string; readonly find: Find } } = {

@@ -2,6 +2,7 @@
 // server still answers: a machine that died says nothing, so it is asked for signs of life. Which server is asked is decided in servers.ts.
 // Source: RFC 9113, sections 6.7 (PING) and 8.7 (which requests were certainly not processed).
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2'
+import type { ConnectionOptions, TLSSocket } from 'node:tls'
 import type { Clock } from '../../base/clock.ts'
 import { connectionLost } from '../errors.ts'
 import { textOf } from '../http-answers.ts'
@@ -13,6 +14,8 @@ export interface Credentials {
   readonly ca: string
   readonly certificate: string
   readonly key: string
+  /** Makes a connection and judges the server's certificate, if that is not left to TLS and the machine's clock. */
+  readonly dial?: (options: ConnectionOptions, refuse: (error: Error) => void) => TLSSocket
 }
 
 /** An answer whose body is still to be read. */
@@ -48,8 +51,12 @@ export class Session {
     this.server = server
     this.credentials = credentials
     this.#clock = clock
-    const { ca, certificate: cert, key } = credentials
-    this.#http2 = connect(server, { ca, cert, key, settings: { enablePush: false, initialWindowSize: windowBytes } })
+    const { ca, certificate: cert, key, dial } = credentials
+    const dialling = dial === undefined ? {} : {
+      createConnection: ({ hostname, port }: URL) =>
+        dial({ host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443), ca, cert, key, ALPNProtocols: ['h2'] }, (error) => this.#http2.destroy(error)),
+    }
+    this.#http2 = connect(server, { ca, cert, key, ...dialling, settings: { enablePush: false, initialWindowSize: windowBytes } })
     this.#http2.once('connect', () => {
       // Node also reports the connection of a session that was ended while it dialled.
       if (!this.#http2.destroyed) this.#http2.setLocalWindowSize(windowBytes)

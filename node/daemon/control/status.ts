@@ -7,6 +7,7 @@ import type { Node } from '../../objects/generated/core-v1.ts'
 import { internalAddress } from '../../objects/node-address.ts'
 import { isShutDown } from '../../objects/pods/shutdown.ts'
 import { endpointsOf } from '../../peer/addresses.ts'
+import { offInWords } from '../../peer/time/clock-words.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import { diskTrouble, type FullDisk } from '../../peer/writes/full-disks.ts'
 import type { Peer } from '../../peer/peer.ts'
@@ -42,8 +43,8 @@ export interface StatusInput {
   readonly lacksRoom: boolean
   /** The own lease runs. */
   readonly leased: boolean
-  /** The own clock against the agreed time; 0 when both agree. */
-  readonly clockAheadMs: number
+  /** By how much the clocks that are wrong are ahead of the cluster's time, by peer id. */
+  readonly wrongClocks: ReadonlyMap<string, number>
   /** Members that lost their log and joined anew, and when. */
   readonly joinedAnew: ReadonlyMap<string, number>
   /** The machine that showed a member's key lately and was refused, while the member lives. */
@@ -86,9 +87,8 @@ function troubleOf(record: PeerRecord, node: Node | undefined, input: StatusInpu
   if (disk !== undefined) return diskTrouble(record.name, disk, input.lacksRoom)
   if (node !== undefined && isShutDown(node)) return 'it was told to reboot or to power off, and is not back yet'
   if (record.name === input.self && record.role !== 'guest' && input.engine?.mayVote === false) return 'its log was damaged: it does not vote until it has caught up'
-  if (record.name === input.self && input.clockAheadMs !== 0) {
-    return `its clock is ${Math.round(Math.abs(input.clockAheadMs) / 1000)} s ${input.clockAheadMs > 0 ? 'ahead of' : 'behind'} the leader's`
-  }
+  const clockAheadMs = input.wrongClocks.get(record.peer)
+  if (clockAheadMs !== undefined) return `its clock is ${offInWords(clockAheadMs)}`
   if (record.name === input.self && record.role !== 'witness' && !input.leased) return 'it has no lease of a majority: Pods that must be unique do not run on it'
   if (input.engine?.leftBehind?.includes(record.peer) === true) return 'it does not keep up: writes do not wait for it, and are on the leader alone until it has them'
   const copy = input.copyOf(record.peer)
@@ -158,7 +158,7 @@ export function statusOf({ store, peer, access, apiPort, journal }: StatusParts)
     cluster, incarnation, self: name, pid: process.pid, records: peer.peers(), members: peer.members.members(), engine: peer.status(),
     revision: store.revision(), featureLevel: agreedLevel(store), removed: peer.removed(), nodes: access?.nodes() ?? [], sharedApi: access?.sharedApi(), apiPort,
     fullDiskOf: (id) => peer.agreed.disks.of(id), lacksRoom: peer.agreed.disks.hindering() !== undefined,
-    leased: peer.lease.valid(), clockAheadMs: peer.clocks.aheadMs, joinedAnew: readJoinedAnew(store), copyOf: (id) => peer.copies.of(id), nowMs: store.appliedTimeMs(),
+    leased: peer.lease.valid(), wrongClocks: peer.time.wrongClocks(), joinedAnew: readJoinedAnew(store), copyOf: (id) => peer.copies.of(id), nowMs: store.appliedTimeMs(),
   })
   const notes = new Map(Object.entries(readReboots(store).notes))
   const peers = status.peers.map((one) => {

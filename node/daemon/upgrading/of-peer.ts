@@ -55,7 +55,7 @@ export function endpointByTable(peer: Peer, port: number, name: string): Kubelet
   // /ip4/192.0.2.1/tcp/7447
   const host = record?.addresses[0]?.split('/')[2]
   const { authority, node } = peer.identity
-  return host === undefined ? undefined : { host, port, ca: authority, serverName: name, certificate: node.certificate, privateKey: node.privateKey }
+  return host === undefined ? undefined : { host, port, ca: authority, serverName: name, certificate: node.certificate, privateKey: node.privateKey, clock: peer.time.clock }
 }
 
 /** Undefined where people do not want it, or it cannot be. */

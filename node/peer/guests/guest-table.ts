@@ -4,6 +4,8 @@
 import { encodeTransaction } from '../../../protocol/message/codec.ts'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { Write } from '../../../protocol/message/transaction.ts'
+import { togetherMs } from '../../../protocol/time/limits.ts'
+import type { Clock } from '../../base/clock.ts'
 import type { StateStore } from '../../store/types.ts'
 import { tableWritesMost } from '../limits.ts'
 import type { FullPeers } from './full-peers.ts'
@@ -15,6 +17,7 @@ const proposer = 'table'
 
 export interface GuestTableDeps {
   readonly store: StateStore
+  readonly clock: Pick<Clock, 'wallMs'>
   readonly peers: Pick<FullPeers, 'ask'>
   /** The table, or who leads, is another one. */
   readonly changed: () => void
@@ -54,9 +57,10 @@ export class GuestTable {
   }
 
   async #look(): Promise<boolean> {
-    const { store, peers, changed } = this.#deps
+    const { store, clock, peers, changed } = this.#deps
     const came = new Map<number, TablePart>()
-    let timeMs = store.appliedTimeMs()
+    // A table from the future is older than any: the agreed time was set back since.
+    let timeMs = store.appliedTimeMs() > clock.wallMs() + togetherMs ? 0 : store.appliedTimeMs()
     for (let more = true; more;) {
       const answer = await peers.ask(tableQuestion(this.#parts.map((part, number) => came.get(number) ?? part)), (frame) => {
         const read = readTableAnswer(frame)

@@ -19,6 +19,7 @@ const questions: { readonly [what: string]: Row } = {
   takeover: forGuests,
   table: forGuests,
   role: forGuests,
+  time: forGuests,
   write: forGuests,
   // To a guest: the table is another one.
   news: fullPeers,

@@ -5,6 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
+import { timeLevel } from '../../../protocol/message/limits.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import type { Clock } from '../../base/clock.ts'
 import { timestamp } from '../../base/clock.ts'
@@ -93,7 +94,9 @@ export class JoinDesk {
     const authority = keys.authorityCertificate()
     if (application === undefined || authority === undefined) return other('the request cannot be read')
     const nowMs = clock.wallMs()
-    if (Math.abs(nowMs - session.knock.wallMs) > joinClockSkewMs) return { kind: 'refusal', code: 'clock', detail: timestamp(nowMs) }
+    // Below the level the newcomer would go by its own clock.
+    const isClockWrong = agreedLevel(store) < timeLevel && Math.abs(nowMs - session.knock.wallMs) > joinClockSkewMs
+    if (isClockWrong) return { kind: 'refusal', code: 'clock', detail: timestamp(nowMs) }
     if (application.instead !== undefined) return this.#applyAnew(session, application, application.instead, authority)
     const invitation = invitationRecord(parseObject(store.get(invitationKeyOf(session.knock.invitation))?.value))
     if (invitation === undefined) return { kind: 'refusal', code: 'unknown', detail: session.knock.invitation }

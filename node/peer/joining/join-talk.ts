@@ -17,7 +17,7 @@ import type { PeerIdentity } from '../data-directory.ts'
 import { joinClockWrong, joinNameTaken, joinRefused, joinWrongCluster } from '../errors.ts'
 import { joinProtocol } from './join-door.ts'
 import { encodeJson, readChallenge, readWelcome, transcript, type Application, type Challenge, type Refusal } from './join-messages.ts'
-import { addressDialTimeoutMs, dialTimeoutMs, highestLevel, joinAgainMs, joinClockSkewMs, joinFrameBytes, joinTimeoutMs } from '../limits.ts'
+import { addressDialTimeoutMs, dialTimeoutMs, highestLevel, joinAgainMs, joinFrameBytes, joinTimeoutMs } from '../limits.ts'
 import { Conversation, ConversationEnded } from '../wire/streams.ts'
 
 export interface JoinOptions {
@@ -164,7 +164,7 @@ async function talk(conversation: Conversation, about: Talk): Promise<PeerIdenti
   if (welcome === undefined) throw new Unreachable(address)
   if (welcome.kind === 'refusal') throw refused(welcome, about)
   // Only the holder of the authority's key can have signed this: the member is of the pinned cluster.
-  verifyNodeCertificate(welcome.nodeCertificate, challenge.authority, applicant.key.peerId, clock.wallMs())
+  verifyNodeCertificate(welcome.nodeCertificate, challenge.authority, applicant.key.peerId, challenge.wallMs)
   const tunnel = welcome.peers.find(({ peer }) => peer === applicant.key.peerId)?.tunnel
   const file = {
     cluster: challenge.cluster, incarnation: challenge.incarnation, left: challenge.left, name: options.name, role: welcome.role, zone: options.zone, peers: welcome.peers, ran: 0, logged: 0,
@@ -177,8 +177,8 @@ async function talk(conversation: Conversation, about: Talk): Promise<PeerIdenti
   }
 }
 
-/** The pinned authority, the incarnation and the clocks. */
-function checkChallenge(challenge: Challenge, { address, pass, clock }: Talk): void {
+/** The pinned authority and the incarnation. */
+function checkChallenge(challenge: Challenge, { address, pass }: Talk): void {
   let hash
   try {
     hash = authorityHash(challenge.authority)
@@ -188,10 +188,6 @@ function checkChallenge(challenge: Challenge, { address, pass, clock }: Talk): v
   }
   if (hash !== pass.authorityHash) throw joinWrongCluster.make({ address })
   if (pass.incarnation !== undefined && pass.incarnation !== challenge.incarnation) throw joinRefused.make({ why: `it is at incarnation ${challenge.incarnation} of the cluster` })
-  const nowMs = clock.wallMs()
-  if (Math.abs(nowMs - challenge.wallMs) > joinClockSkewMs) {
-    throw joinClockWrong.make({ ownTime: timestamp(nowMs), theirTime: timestamp(challenge.wallMs) })
-  }
 }
 
 function refused(refusal: Refusal, { pass, options, clock }: Talk): Error {

@@ -39,12 +39,12 @@ export async function initCluster(directory: DataDirectory, options: FoundOption
   const nowMs = clock.wallMs()
   const cluster = randomBytes(16).toString('hex')
   const key = await createPeerKey()
-  const authority = await createAuthority(cluster, nowMs)
+  const authority = await createAuthority(cluster)
   const tunnel = network?.tunnel === undefined ? undefined : { address: addressOf(network.tunnel, 1), key: tunnelKeyOf(key).publicKey }
   const location = locationOf(options.addresses, tunnel)
   const apiAddress = network === undefined ? undefined : apiAddressOf(network.services)
   const hosts = [...hostsOf(location.addresses), ...options.hosts]
-  const certificates = await newCertificates((request) => issueNode(authority, { ...request, apiAddress }, nowMs), name, key.peerId, hosts)
+  const certificates = await newCertificates((request) => issueNode({ ...authority, omitsStart: true }, { ...request, apiAddress }, nowMs), name, key.peerId, hosts)
   const chosen = network === undefined ? {} : { network }
   const file: ClusterFile = {
     cluster, incarnation: 1, left: [], name, role: 'peer', zone, peers: [{ peer: key.peerId, name, ...location }], ran: 0, logged: 0,

@@ -203,12 +203,12 @@ export class ClusterKeys {
    * A new authority and a new token key beside the ones that there are, as long as nobody else changes these. If this peer can
    * open the present authority, that vouches for the new one, so that clients which know only the present one go on to trust servers.
    */
-  async newSigningKeys(nowMs: number, by?: SigningKeys): Promise<Transaction> {
+  async newSigningKeys(_nowMs: number, by?: SigningKeys): Promise<Transaction> {
     const { store } = this.#deps
     const openers = openersOf(store.mark().configuration)
     const present = this.authority()
-    const authority = by?.authority ?? await createAuthority(this.#cluster, nowMs)
-    const chain = present === undefined ? [] : [await vouchFor(present, authority.certificate, nowMs), ...this.chain()].slice(0, chainMost)
+    const authority = by?.authority ?? await createAuthority(this.#cluster)
+    const chain = present === undefined ? [] : [await vouchFor(present, authority.certificate), ...this.chain()].slice(0, chainMost)
     const token = by?.token ?? createTokenKey()
     return {
       conditions: votersOnly.map((key) => unchanged(store, key)),

@@ -1,4 +1,4 @@
-// Certificates renew while the peer runs: once the time has come, or when the cluster has agreed on something that they do not say,
+// Certificates renew while the peer runs: once the time has come, if they were signed in the future, or when the cluster has agreed on something that they do not say,
 // as an address, it has new ones signed, by itself when it holds the authority's key, else by a peer that does. Whoever signs
 // reads the addresses in the agreed state too, so a machine that has moved first has its new address agreed.
 import { createHash, X509Certificate } from 'node:crypto'
@@ -104,6 +104,12 @@ export class Renewal {
   authorityChanged(): void {
     const { clock, identity } = this.#deps
     clock.after(renewAfterMs + renewWithinMs * spreadOf(identity().key.peerId), () => void this.look())
+  }
+
+  /** What the last look found may hold no more: `untilDone` looks again. */
+  doubt(): void {
+    this.#isDone = false
+    this.#nextTryMs = 0
   }
 
   /** To be called often while there is a majority: looks for the first time, and again after a failure. */

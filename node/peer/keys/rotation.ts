@@ -3,13 +3,17 @@
 // Secrets move over; then the old ones open nothing any more. Each step is agreed, so that any peer goes on if another dies.
 import { randomBytes } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { timeLevel } from '../../../protocol/message/limits.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
+import { isAhead } from '../../base/ahead.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
+import { isAuthorityDue } from '../../identity/ca.ts'
 import type { StateReader } from '../../store/types.ts'
 import { noAgreement, rotationNotWished } from '../errors.ts'
-import { resealTimeoutMs, rotationOverlapMs } from '../limits.ts'
+import { authorityLookMs, resealTimeoutMs, rotationOverlapMs } from '../limits.ts'
 import { dataKeyKeyOf, lostPrefix, parseObject, putJson, readPeers, rotationKey, unchanged, type Json } from '../records.ts'
+import { agreedLevel } from '../writes/feature-levels.ts'
 import { type ClusterKeys, type DataKeys, dataKeyWrite, generationOf } from './cluster-keys.ts'
 
 /** Older builds open Secrets by one key only. */
@@ -32,11 +36,12 @@ export interface RotationRecord {
   readonly againMs?: number
 }
 
-/** What comes next, and is not somebody else's matter. Pure. */
-export function nextStep(record: RotationRecord | undefined, nowMs: number): 'begin' | 'end' | 'again' | undefined {
+/** What comes next, and is not somebody else's matter. `restamp`: the time was set back, and the overlap counts from now. Pure. */
+export function nextStep(record: RotationRecord | undefined, nowMs: number): 'begin' | 'restamp' | 'end' | 'again' | undefined {
   if (record?.endedMs !== undefined && record.againMs !== undefined) return 'again'
   if (record === undefined || record.endedMs !== undefined) return undefined
   if (record.begunMs === undefined) return 'begin'
+  if (isAhead(record.begunMs, nowMs)) return 'restamp'
   return record.secretsMs !== undefined && nowMs >= record.begunMs + rotationOverlapMs ? 'end' : undefined
 }
 
@@ -55,6 +60,8 @@ export class Rotation {
   #busy = false
   /** The state at this index asked for no step. */
   #restsAtIndex: number | undefined
+  /** When the authority's dates are looked at next. */
+  #authorityLookMs = 0
 
   constructor(deps: RotationDeps, self: PeerId, cluster: string) {
     this.#deps = deps
@@ -72,6 +79,20 @@ export class Rotation {
   /** Has all keys replaced, unless that is under way. Throws SHOAL_ROTATION_NOT_WISHED while a peer runs an older version, SHOAL_NO_AGREEMENT. */
   wish(): Promise<void> {
     return this.#wish([])
+  }
+
+  /** Has the keys replaced if the authority is not valid yet, or ends soon. */
+  async #renewAuthority(): Promise<void> {
+    const { store, keys, clock, logger } = this.#deps
+    this.#authorityLookMs = clock.bootMs() + authorityLookMs
+    const authority = keys.authorityCertificate()
+    if (authority === undefined || agreedLevel(store) < timeLevel || !isAuthorityDue(authority, clock.wallMs())) return
+    try {
+      await this.wish()
+    } catch (error) {
+      if (!noAgreement.is(error)) throw error
+      logger.warn("the authority's certificate is due, and its renewal was not agreed yet", { reason: error.details.reason })
+    }
   }
 
   /** `lost`: notes of machines that could open the present keys and are not to have the next ones; they go with the wish. */
@@ -94,6 +115,7 @@ export class Rotation {
   /** To be called on every beat: takes the step that is due, if it is this peer's. The leader goes first; others if it cannot open the keys. */
   async tick(leader: PeerId | undefined): Promise<void> {
     const { store, keys, clock, logger } = this.#deps
+    if (leader === this.#self && clock.bootMs() >= this.#authorityLookMs) await this.#renewAuthority()
     if (this.#busy || store.appliedIndex() === this.#restsAtIndex) return
     const record = this.record()
     const lost = store.range(lostPrefix).items.map(({ key }) => key)
@@ -110,6 +132,7 @@ export class Rotation {
       const step = nextStep(record, nowMs)
       if (lost.length > 0 || record === undefined || step === 'again') await this.#wish(lost)
       else if (step === 'begin') await this.#begin(record, nowMs)
+      else if (step === 'restamp') await this.#write('the rotation of keys goes on at the right time', record, { begunMs: nowMs }, { conditions: [], writes: [] })
       else if (step === 'end') await this.#write('the keys that were replaced open nothing any more', record, { endedMs: nowMs }, keys.withoutEarlier(nowMs))
       else if (record.begunMs !== undefined) await this.#provide()
     } catch (error) {

@@ -3,6 +3,7 @@
 // sure that it knows the newest state, and looks there what the asker may have (signing-rules.ts).
 import { required } from '../../../protocol/base/assert.ts'
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { timeLevel } from '../../../protocol/message/limits.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -13,6 +14,7 @@ import { issueUser, requestedUser } from '../../identity/user-certificates.ts'
 import { apiAddressOf } from '../../objects/services/fixed-addresses.ts'
 import type { Refusals } from '../wire/refusals.ts'
 import type { Reply } from '../writes/asking.ts'
+import { agreedLevel } from '../writes/feature-levels.ts'
 import type { ClusterKeys } from './cluster-keys.ts'
 import { noAgreement, noSigner } from '../errors.ts'
 import { issuedTransaction } from './issued.ts'
@@ -160,10 +162,11 @@ export class Signing {
     }
     const issuer = keys.authority()
     if (issuer === undefined) return undefined
+    const timeless = { ...issuer, omitsStart: agreedLevel(store) >= timeLevel }
     switch (question.what) {
       case 'authorities': return { signed: { authorities: required(keys.authorities(), 'the authorities') } }
-      case 'administrator': return { signed: { certificate: await this.#noted(await issueClient(issuer, 'shoal-admin', question.csr, nowMs, from), issuer, from) } }
-      case 'front-proxy': return { signed: { certificate: await issueFrontProxy(issuer, question.csr, nowMs, from) } }
+      case 'administrator': return { signed: { certificate: await this.#noted(await issueClient(timeless, 'shoal-admin', question.csr, nowMs, from), issuer, from) } }
+      case 'front-proxy': return { signed: { certificate: await issueFrontProxy(timeless, question.csr, nowMs, from) } }
       case 'user': {
         const certificate = await issueUser(issuer, question.csr, approvedSeconds(store, question.csr) || undefined, nowMs)
         return { signed: { certificate: await this.#noted(certificate, issuer, from) } }
@@ -171,7 +174,7 @@ export class Signing {
       case 'node': {
         const { hosts, guests, servesApi } = namesOf(store, question.peer)
         const apiAddress = apiAddressOf(readClusterNetwork(store).services)
-        const { node, serving } = await issueNode(issuer, { ...question, hosts: [...hosts, ...guests], apiAddress }, nowMs, servesApi)
+        const { node, serving } = await issueNode(timeless, { ...question, hosts: [...hosts, ...guests], apiAddress }, nowMs, servesApi)
         // Servers show beside their certificate how clients of an earlier authority get to the present one.
         return { signed: { node, serving: [serving, ...keys.chain()].join('') } }
       }

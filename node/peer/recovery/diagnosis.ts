@@ -3,6 +3,7 @@
 // It guesses nothing that the answers do not show.
 import { joinClockSkewMs } from '../limits.ts'
 import { endpointsOf, hostsOf } from '../addresses.ts'
+import { clockRemedy, offInWords, spanInWords } from '../time/clock-words.ts'
 import type { Looked, Sight } from './sight.ts'
 
 /** A finding, the worst kind first. */
@@ -20,16 +21,17 @@ export interface Diagnosis {
 /** Another answer than a clock's is due below this difference: messages take time and clocks are set in steps. */
 const clockWarningMs = 2_000
 
-/** `looked` are the other agreed peers; `ends` when this peer's certificates end. */
-export function diagnose(own: Sight, looked: readonly Looked[], ends: { readonly certificateMs: number }): Diagnosis {
+/** `looked` are the other agreed peers; `ends` when this peer's certificates end; `clusterMs` the cluster's time, if it has one of its own. */
+export function diagnose(own: Sight, looked: readonly Looked[], ends: { readonly certificateMs: number }, clusterMs?: number): Diagnosis {
   const names = new Map([[own.peer, own.name], ...looked.map(({ record }) => [record.peer, record.name] as const)])
   const nameOf = (peer: string): string => names.get(peer) ?? peer
   const findings = [
     ...agreement(own, looked, nameOf),
     ...looked.flatMap((one) => (one.sight === undefined ? [unreachable(one)] : differences(own, one, one.sight))),
+    ...clocks(own, looked, clusterMs),
     ...brokenWays(own, looked, nameOf),
     ...(own.mayVote ? [] : [warning(`the log of ${own.name} was damaged: it does not vote until it has caught up`)]),
-    ...(ends.certificateMs < own.wallMs ? [broken(`the certificates of ${own.name} ended on ${new Date(ends.certificateMs).toISOString()}`)] : []),
+    ...(ends.certificateMs < (clusterMs ?? own.wallMs) ? [broken(`the certificates of ${own.name} ended on ${new Date(ends.certificateMs).toISOString()}`)] : []),
     ...(own.refused === undefined ? [] : [broken(`${nameOf(own.refused.from)} is at a newer incarnation that ${own.name} did not take, for its cluster agreed on more since: \`shoal recover --rejoin\` gives that up`)]),
   ]
   const seen = [own, ...looked.flatMap(({ sight }) => (sight === undefined ? [] : [sight]))]
@@ -79,14 +81,25 @@ function unreachable({ record, why, small }: Looked): Finding {
 
 const portsOf = (addresses: readonly string[]): string => [...new Set(addresses.map((address) => /\/tcp\/(\d+)/.exec(address)?.[1] ?? ''))].join(', ')
 
+/** Clocks that differ from the cluster's time, or from this peer's clock where there is no such time. */
+function clocks(own: Sight, looked: readonly Looked[], clusterMs: number | undefined): readonly Finding[] {
+  const others = looked.flatMap(({ record, sight, atMs, tookMs }) =>
+    (sight === undefined ? [] : [{ name: record.name, aheadMs: sight.wallMs - (atMs - tookMs / 2), vagueMs: tookMs / 2 }]))
+  const all = [{ name: own.name, aheadMs: own.wallMs - (clusterMs ?? own.wallMs), vagueMs: 0 }, ...others]
+  return all.filter(({ aheadMs, vagueMs }) => Math.abs(aheadMs) > clockWarningMs + vagueMs).map(({ name, aheadMs }) => {
+    const isFar = Math.abs(aheadMs) > joinClockSkewMs
+    if (clusterMs !== undefined) {
+      const text = `the clock of ${name} is ${offInWords(aheadMs)}`
+      return isFar ? broken(`${text}: Shoal goes by the cluster's time, but the Pods there see the wrong one; ${clockRemedy}`) : warning(text)
+    }
+    const text = `the clock of ${name} is ${spanInWords(Math.abs(aheadMs))} ${aheadMs > 0 ? 'ahead of' : 'behind'} that of ${own.name}`
+    return isFar ? broken(`${text}: machines cannot join through it, and tokens that it signs may end early`) : warning(text)
+  })
+}
+
 function differences(own: Sight, looked: Looked, other: Sight): readonly Finding[] {
   const { name } = looked.record
   const findings: Finding[] = []
-  const skewMs = other.wallMs - (looked.atMs - looked.tookMs / 2)
-  if (Math.abs(skewMs) > clockWarningMs + looked.tookMs / 2) {
-    const text = `the clock of ${name} is ${Math.round(Math.abs(skewMs) / 1000)} s ${skewMs > 0 ? 'ahead of' : 'behind'} that of ${own.name}`
-    findings.push(Math.abs(skewMs) > joinClockSkewMs ? broken(`${text}: machines cannot join through it, and tokens that it signs may end early`) : warning(text))
-  }
   if (other.messageVersion !== own.messageVersion) findings.push(broken(`${name} speaks version ${other.messageVersion} of the protocol and ${own.name} version ${own.messageVersion}: update the older one`))
   else if (other.version !== own.version) findings.push(warning(`${name} runs ${other.version} and ${own.name} ${own.version}`))
   if (other.lineage.incarnation !== own.lineage.incarnation) findings.push(broken(`${name} is at incarnation ${other.lineage.incarnation} of the cluster and ${own.name} at ${own.lineage.incarnation}: see its log for what keeps it from following`))

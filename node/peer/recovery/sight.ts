@@ -13,6 +13,7 @@ export interface Sight {
   /** Of messages between peers. */
   readonly messageVersion: number
   readonly lineage: Lineage
+  /** By its machine's own clock. */
   readonly wallMs: number
   readonly role: EngineStatus['role']
   /** Its log: the newest entry, and what is known to be committed and applied. */
@@ -41,7 +42,7 @@ export interface Looked {
   readonly why: string
   /** It answered a short question, but not a long one. */
   readonly small?: boolean
-  /** Our clock when its answer came, and how long the answer took. */
+  /** The time here when its answer came, and how long the answer took. */
   readonly atMs: number
   readonly tookMs: number
 }

@@ -5,6 +5,7 @@ import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { EngineStatus, PeerRecord } from '../../../protocol/engine/types.ts'
 import { messageVersion } from '../../../protocol/message/codec-version.ts'
 import { timestamp, type Clock } from '../../base/clock.ts'
+import { ClusterClock } from '../../base/cluster-clock.ts'
 import type { ShoalError } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { MembershipView } from '../../base/views.ts'
@@ -25,6 +26,8 @@ export interface SurvivorsDeps {
   readonly directory: Pick<DataDirectory, 'turn'>
   readonly store: StateReader
   readonly clock: Clock
+  /** Whether the cluster has a time of its own, which `clock` shows. */
+  readonly sharesTime?: () => boolean
   readonly logger: Logger
   readonly members: MembershipView
   readonly identity: () => PeerIdentity
@@ -68,7 +71,7 @@ export class Survivors {
     const engine = status()
     return {
       peer: key.peerId, name: file.name, version, messageVersion, lineage: { incarnation: file.incarnation, left: file.left },
-      wallMs: clock.wallMs(), role: file.role === 'peer' ? engine?.role ?? 'mirror' : file.role, lastTerm: engine?.lastTerm ?? 0, lastIndex: engine?.lastIndex ?? 0,
+      wallMs: ClusterClock.of(clock).machine.wallMs(), role: file.role === 'peer' ? engine?.role ?? 'mirror' : file.role, lastTerm: engine?.lastTerm ?? 0, lastIndex: engine?.lastIndex ?? 0,
       commit: engine?.commit ?? 0, applied: store.appliedIndex(), newestMs: Math.max(engine?.lastTimeMs ?? 0, store.appliedTimeMs()),
       opensKeys: this.#deps.opensKeys(), mayVote: engine?.mayVote !== false, quorum: engine?.quorum === true, leader: engine?.leader, voters: engine?.configuration.voters ?? [],
       misses: members.members().filter(({ state }) => state !== 'alive').map(({ peerId }) => peerId),
@@ -92,7 +95,8 @@ export class Survivors {
     }))
     const { node, serving } = this.#deps.identity()
     const certificateMs = Math.min(...[node, serving].map((pair) => validity(pair.certificate).toMs))
-    return diagnose(this.sight(), looked, { certificateMs })
+    const { clock, sharesTime } = this.#deps
+    return diagnose(this.sight(), looked, { certificateMs }, sharesTime?.() === true ? clock.wallMs() : undefined)
   }
 
   async #lookAt(record: PeerRecord): Promise<Looked> {

@@ -93,6 +93,8 @@ describe('identity / certificates', () => {
     assert.equal(renewalDue(fromMs, toMs, 0, at(0.51)), true)
     assert.equal(renewalDue(fromMs, toMs, 0.99, at(0.75)), false)
     assert.equal(renewalDue(fromMs, toMs, 0.99, at(0.81)), true)
+    assert.equal(renewalDue(fromMs, toMs, 0, at(-0.01)), true, 'it is not valid yet')
+    assert.deepEqual([-0.01, 0.01, 0.49, 0.51].map((share) => renewalDue(0, toMs, 0, at(share))), [true, false, false, true], 'the same if it names no start')
   })
 
   it('pins the authority by its public key', async () => {

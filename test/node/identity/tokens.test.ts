@@ -49,6 +49,15 @@ describe('identity / tokens', () => {
     ok(await right.tokens.verify(await issue(ahead.tokens), [tokenIssuer]) !== undefined)
   })
 
+  it('that was signed 100 days ahead is not valid yet, unless it lies in a Secret, which nobody renews', async () => {
+    const [ahead, right] = [make(), make()]
+    ahead.clock.advance(100 * 86_400_000)
+    strictEqual(await right.tokens.verify(await issue(ahead.tokens), [tokenIssuer]), undefined)
+    right.uids.set('Secret/team/kept', 's1')
+    const kept = await ahead.tokens.issue({ ...subject, bound: { kind: 'Secret', name: 'kept', uid: 's1' } }, [tokenIssuer], 600)
+    ok(await right.tokens.verify(kept?.token ?? '', [tokenIssuer]) !== undefined)
+  })
+
   it('ends with its account, and an account of the same name is another', async () => {
     const { tokens, uids } = make()
     const token = await issue(tokens)

@@ -15,7 +15,7 @@ const input: StatusInput = {
   cluster: 'c1', incarnation: 1, self: 'alpha', pid: 77,
   records: [record('lll', 'lima'), record('b', 'beta'), record('aa', 'alpha'), record('mmmm', 'mike'), record('www', 'wit', 'witness')],
   members: [{ name: 'beta', peerId: 'b', state: 'suspect', sinceMs: 1 }, { name: 'mike', peerId: 'mmmm', state: 'dead', sinceMs: 1 }],
-  engine, revision: 55, featureLevel: 1, removed: false, fullDiskOf: () => undefined, lacksRoom: false, leased: true, clockAheadMs: 0, joinedAnew: new Map(), copyOf: () => undefined, nowMs: 10, apiPort: 6443, sharedApi: undefined,
+  engine, revision: 55, featureLevel: 1, removed: false, fullDiskOf: () => undefined, lacksRoom: false, leased: true, wrongClocks: new Map(), joinedAnew: new Map(), copyOf: () => undefined, nowMs: 10, apiPort: 6443, sharedApi: undefined,
   nodes: [{
     metadata: { name: 'beta', labels: { 'shoal.dev/rootless': 'true' } },
     status: { addresses: [{ type: 'InternalIP', address: '198.51.100.9' }], nodeInfo: { containerRuntimeVersion: 'containerd://1.6' } },
@@ -63,7 +63,9 @@ describe('daemon / status', () => {
     deepEqual(troubles({ fullDiskOf }), [['beta', 'the disk under /data on beta is full: it goes on from its reserve until there is room']])
     deepEqual(troubles({ engine: { ...engine, mayVote: false } }), [['alpha', 'its log was damaged: it does not vote until it has caught up']])
     deepEqual(troubles({ engine: { ...engine, leftBehind: ['b'] } }), [['beta', 'it does not keep up: writes do not wait for it, and are on the leader alone until it has them']])
-    deepEqual(troubles({ clockAheadMs: -3_600_000 }), [['alpha', "its clock is 3600 s behind the leader's"]])
+    deepEqual(troubles({ wrongClocks: new Map([['aa', -3_600_000], ['b', 100 * 86_400_000]]) }), [
+      ['alpha', "its clock is 60 minutes behind the cluster's time"], ['beta', "its clock is 100 days ahead of the cluster's time"],
+    ])
     const copyOf = (peer: string): ReturnType<StatusInput['copyOf']> => (peer === 'b' ? { refused: '192.0.2.9', kept: '192.0.2.2' } : undefined)
     deepEqual(troubles({ copyOf }), [['beta', 'another machine (192.0.2.9) showed the key of this one (192.0.2.2) and was refused']])
     const pressed = [{ metadata: { name: 'beta' }, status: { conditions: [{ type: 'DiskPressure', status: 'True', message: 'kubelet has disk pressure' }] } }] as unknown as StatusInput['nodes']

@@ -40,7 +40,7 @@ describe('peer / guests / table', () => {
       return { frame: answer }
     },
   })
-  const table = new GuestTable({ store, peers: fullPeers, changed: () => { changes++ } })
+  const table = new GuestTable({ store, clock, peers: fullPeers, changed: () => { changes++ } })
   const look = async (): Promise<readonly number[]> => {
     answers.length = 0
     ant.desk.changed()

@@ -2,7 +2,6 @@
 // votes again, and a crash at any step ends in one peer of that name.
 import { strict as assert } from 'node:assert'
 import { cpSync, readdirSync, rmSync } from 'node:fs'
-import type { Clock } from '../../../../node/base/clock.ts'
 import { silentLogger, type Logger } from '../../../../node/base/logger.ts'
 import { authorityHash } from '../../../../node/identity/ca.ts'
 import { createPeerKey } from '../../../../node/identity/peer-key.ts'
@@ -30,7 +29,7 @@ describe('peer / join anew', function () {
   const cluster = new TestCluster({ logger })
   const loseLog = (name: string): void => rmSync(cluster.directory(name).log, { recursive: true })
   const idOf = (name: string): string => cluster.directory(name).read().key.peerId
-  const anew = (name: string, at: Clock = clock): Promise<boolean> => joinAnew(cluster.directory(name), terms, at, logger)
+  const anew = (name: string): Promise<boolean> => joinAnew(cluster.directory(name), terms, clock, logger)
   const voters = (): readonly string[] => cluster.get('ant').peer.status()?.configuration.voters ?? []
   const named = (name: string): readonly string[] => cluster.get('ant').peer.peers().filter((record) => record.name === name).map(({ peer }) => peer)
 
@@ -139,12 +138,10 @@ describe('peer / join anew', function () {
     await eventually('it votes', () => voters().includes(key.peerId) && voters().length === 3, 30_000)
   })
 
-  it('an id that was removed is refused, a wrong clock too, and with nobody to ask it stays who it is', async () => {
+  it('an id that was removed is refused, and with nobody to ask it stays who it is', async () => {
     await cluster.kill('cat')
     loseLog('cat')
     const old = idOf('cat')
-    assert.equal(await anew('cat', { ...clock, wallMs: () => clock.wallMs() + 3_600_000 }), false)
-    assert.match(said.at(-1) ?? '', /could not join anew[^]*the clocks disagree/)
     const away = cluster.directory('away')
     cpSync(cluster.directory('cat').path, away.path, { recursive: true })
     away.writeClusterFile({ ...away.read().file, peers: away.read().file.peers.map((peer) => ({ ...peer, addresses: ['/ip4/127.0.0.1/tcp/1'] })) })

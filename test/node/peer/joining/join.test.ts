@@ -7,6 +7,7 @@ import type { Clock } from '../../../../node/base/clock.ts'
 import { invitationDamaged, invitationExpired, invitationUnknown, invitationUsedUp } from '../../../../node/identity/errors.ts'
 import { formatInvitation, parseInvitation } from '../../../../node/identity/invitation.ts'
 import { createPeerKey } from '../../../../node/identity/peer-key.ts'
+import { timeLevel } from '../../../../protocol/message/limits.ts'
 import { dataDirectoryTaken, joinClockWrong, joinNameTaken, joinNoTurn, joinRefused, joinUnreachable, joinWrongCluster, noAgreement } from '../../../../node/peer/errors.ts'
 import { gossipTopic } from '../../../../node/peer/wire/gossip.ts'
 import { Host } from '../../../../node/peer/wire/host.ts'
@@ -70,9 +71,16 @@ describe('peer / join', function () {
     assert.equal(existsSync(join(cluster.directory('ant-0').path, 'cluster.json')), false)
   })
 
-  it('refuses a clock that is wrong by an hour, naming both times', async () => {
-    await assert.rejects(knock(await cluster.invite('ant'), 'late', shifted(-3_600_000)), (error: unknown) =>
-      joinClockWrong.is(error) && error.details.ownTime !== error.details.theirTime && error.message.includes(error.details.theirTime))
+  it('refuses a clock that is wrong by an hour, naming both times, while the cluster has no time of its own', async () => {
+    const older = new TestCluster()
+    try {
+      await older.init('yak', timeLevel - 1)
+      await older.leader()
+      await assert.rejects(knock(await older.invite('yak'), 'late', shifted(-3_600_000)), (error: unknown) =>
+        joinClockWrong.is(error) && error.details.ownTime !== error.details.theirTime && error.message.includes(error.details.theirTime))
+    } finally {
+      await older.end()
+    }
   })
 
   it('believes only the authority that the invitation pins, and says whom it could not reach', async () => {
@@ -176,7 +184,7 @@ describe('peer / join, many at once', function () {
     const host = await crowd()
     let turns = 0
     const impatient: Clock = { ...clock, bootMs: () => clock.bootMs() + joinPatienceMs * turns++ }
-    await assert.rejects(joinCluster(cluster.directory('cat'), await cluster.invite('ant'), optionsOf('cat', []), impatient), (error: unknown) => joinNoTurn.is(error) && /300 s: other machines are joining/.test(error.message))
+    await assert.rejects(joinCluster(cluster.directory('cat'), await cluster.invite('ant'), optionsOf('cat', []), impatient), (error: unknown) => joinNoTurn.is(error) && /within \d+ s: other machines are joining/.test(error.message))
     await host.stop()
     assert.ok(!cluster.get('ant').peer.peers().some(({ name }) => name === 'cat'))
   })

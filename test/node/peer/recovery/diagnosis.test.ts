@@ -32,13 +32,21 @@ describe('peer / diagnosis', () => {
 
   it('names clocks, versions, damaged logs, incarnations and certificates', () => {
     assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { wallMs: 1_030_000 }) }))[0] ?? '', /warning: the clock of bee is 30 s ahead of that of ant/)
-    assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { wallMs: 0 }) }))[0] ?? '', /broken: the clock of bee is 1000 s behind/)
+    assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { wallMs: 0 }) }))[0] ?? '', /broken: the clock of bee is 17 minutes behind/)
     assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { messageVersion: 2 }) }))[0] ?? '', /speaks version 2 .* update/)
     assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { version: 'v2' }) }))[0] ?? '', /warning: bee runs v2 and ant v1/)
     assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { mayVote: false }) }))[0] ?? '', /log of bee was damaged/)
     assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { lineage: { incarnation: 9, left: [] } }) }))[0] ?? '', /bee is at incarnation 9/)
     assert.match(said(sight('ant', { refused: { incarnation: 9, from: 'bee' } }), looked('bee'))[0] ?? '', /recover --rejoin/)
     assert.match(diagnose(sight('ant'), [], { certificateMs: 5 }).findings[0]?.text ?? '', /certificates of ant ended/)
+  })
+
+  it("names each clock that is not at the cluster's time, its own too", () => {
+    const own = sight('ant', { wallMs: 1_000_000 + 100 * 86_400_000 })
+    const { findings } = diagnose(own, [looked('bee'), looked('cat', { sight: sight('cat', { wallMs: 1_000_000 - 3 * 3_600_000 }) })], { certificateMs: 2_000_000 }, 1_000_000)
+    assert.deepEqual(findings.map(({ text }) => text.split(':')[0]), [
+      "the clock of ant is 100 days ahead of the cluster's time", "the clock of cat is 3 hours behind the cluster's time",
+    ])
   })
 
   it('on a guest, counts the voters as full peers know them', () => {
