@@ -1,5 +1,6 @@
 // Fills the volumes of this machine that begin as a copy: from the first of those that they name that can be read. It says on the volume how
 // far it is. No Pod gets a volume before `copiedAt` stands on it, so a daemon may be killed anywhere, and the next one begins again.
+import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Clock, delay, timestamp } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
@@ -17,7 +18,9 @@ import { homeOf } from '../../objects/volumes/matching.ts'
 import { filling, replaces } from '../../objects/volumes/replacing/annotations.ts'
 import { instantOf } from '../../objects/volumes/replacing/choices.ts'
 import { type Filling, fillingAnnotation, fillingOf, orderOf } from '../../objects/volumes/replacing/filling.ts'
+import { isFilledOnlyIfMissing } from '../../objects/volumes/restoring.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
+import { ifMissing } from '../../platform/failures.ts'
 import { unpack, type Unpacking, type VolumeFolders } from './unpacking.ts'
 
 /** The copies of one instant are tried so often, with a pause between, before an older instant is: a holder may only restart. */
@@ -106,6 +109,10 @@ export class Filler {
     const sources = sourcesOf(volume)
     const held = sources.find(({ id }) => id === this.#held.get(volume.metadata.name ?? '')?.id)
     if (held !== undefined) return { state: 'filled', copy: held }
+    // A machine that has kept its disk has newer data than any backup.
+    const [first] = sources
+    const isThere = (): Promise<boolean> => stat(join(this.#deps.volumesDirectory, volume.metadata.name ?? '')).then(() => true, ifMissing(false))
+    if (first !== undefined && isFilledOnlyIfMissing(volume) && await isThere()) return { state: 'filled', copy: first }
     const reasons = new Map<string, string>()
     for (const copies of Map.groupBy(sources, instantOf).values()) {
       for (let tries = 0; tries < triesOfInstant; tries++) {

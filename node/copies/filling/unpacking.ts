@@ -55,6 +55,7 @@ export async function unpack(folders: VolumeFolders, clock: Clock, work: Unpacki
       if (changes.patterns.length > 0) await restic.restore(copy.id, workshop, changes.patterns.map((pattern) => `--include=${pattern}`))
     }
     if (await realpath(next) !== join(await realpath(workshop), name)) throw notCopied.make({ reason: 'the copy holds no folder' })
+    await sync(next)
     signal.throwIfAborted()
     await rename(next, folder)
     await sync(folder)

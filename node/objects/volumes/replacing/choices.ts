@@ -84,9 +84,12 @@ export function choiceWords(choice: Choice, volume: PersistentVolume, nowMs: num
     return [`The volume ${back.metadata.name} on ${homeOf(back)} was set aside ${ageWords(setAsideAt(back), nowMs)} ago. The Pods go on with it as it was then.`, kept]
   }
   const { instant } = choice
+  const [latest] = instantsOf(volume)
+  const passedOver = latest?.isDamaged === true && latest.id !== instant.id ? [`The newer copy ${latest.id} may be damaged.`] : []
   return [
     `The copy ${instant.id} was taken ${ageWords(instant.at, nowMs)} ago (${instant.at}), and is held by ${holdersWords(instant)}. The Pods go on without what was written since.`,
     ...(instant.isDamaged ? ['A check has found damage beside it, so it may not be readable.'] : []),
+    ...passedOver,
     kept,
   ]
 }

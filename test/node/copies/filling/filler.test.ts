@@ -87,6 +87,14 @@ describe('copies / filling / filler', () => {
     equal(content(), copy(1, 'a').id)
   })
 
+  it('a machine that has kept its disk through a restore keeps its folder', async () => {
+    mkdirSync(join(home, 'v'))
+    writeFileSync(join(home, 'v/data'), 'newer')
+    consider([copy(1, 'a')], { 'shoal.dev/fill-if-missing': 'true' })
+    await until('it is open', () => !isToBeFilled(stored()))
+    equal(content(), 'newer')
+  })
+
   it('a machine whose copy of the state is behind leaves alone what Pods have written since', async () => {
     mkdirSync(join(home, 'v'))
     writeFileSync(join(home, 'v/data'), 'newer')
