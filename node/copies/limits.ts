@@ -10,6 +10,8 @@ export const roundsCapacity = 10_000
 /** After a failed round the next attempt follows so soon; the pause doubles up to the second time, and is never longer than the interval. */
 export const retryFirstMs = 5_000
 export const retryMostMs = 15 * minuteMs
+/** An attempt at a full holder may send much in vain, so there the pause grows up to this time. */
+export const retryFullMostMs = 60 * minuteMs
 /** A hook that takes longer is ended, and the round has failed. */
 export const hookTimeoutMs = 10 * minuteMs
 /** A volume counts as unchanged only if nothing was written so long before. A write to a mapped file shows in its times only after the kernel has written the page before. */
@@ -27,6 +29,9 @@ export const keptPeriods: readonly { readonly periodMs: number; readonly count: 
 ]
 /** and for so long the last one from before the volume lost more than half of its size. */
 export const keptBeforeShrinkingMs = 90 * dayMs
+/** A holder that is full, and is not replaced, gives up so many of its oldest copies with each attempt from this one on. The last ones stay. */
+export const cutBackSnapshots = 4
+export const cutBackFromTries = 6
 /** A repository is pruned once so many of its snapshots were thinned out, and with each check. */
 export const pruneAtSnapshots = 12
 /** So often a part of a repository's data is read again, */
@@ -54,8 +59,8 @@ export const sweepEveryMs = 60 * minuteMs
 /** A holder takes no data that would leave less than this share of its disk free, or less than so many bytes on a large one. */
 export const reserveShare = 0.15
 export const reserveMostBytes = 20 * 2 ** 30
-/** A holder that is silent so long within a request has failed. Its disk may be slow to sync. */
-export const holderSilentMs = 2 * minuteMs
+/** A holder that lives, and is silent so long within a request, has failed. It may be passing a file on to a bucket over a slow line. */
+export const holderSilentMs = 15 * minuteMs
 /** One that cannot be connected to within this time, too. */
 export const holderConnectMs = 10_000
 /** A connection to a holder that is not used so long is closed. */

@@ -60,6 +60,8 @@ export class ApiFixture {
   isMember: IsMember = () => true
   /** What the cluster speaks; a test may change it at any time. */
   release: Release = newestRelease
+  /** The agreed feature level; above all that there are unless a test says otherwise. */
+  featureLevel = Number.POSITIVE_INFINITY
   /** Works that nobody does. */
   readonly idleWorks = new Set<string>()
   /** The other full peers, each with the way to its API. */
@@ -77,6 +79,7 @@ export class ApiFixture {
       store: revealing(this.agreed.store, () => dataKey), agreed: concealing(this.agreed, () => dataKey), resources, clock: systemClock(), random: seededRandom(7), ids: testIds,
       logger, metrics: createMetrics(), kubelets, tokenKeys: () => [key], signToken: (_keyId, input) => Promise.resolve(signToken(key.privateKey, input)), proxyCertificate: () => this.user(frontProxy, []), isMember: (certificate) => this.isMember(certificate), isGuest: (node) => this.guests.has(node),
       release: () => this.release,
+      featureLevel: () => this.featureLevel,
       isWorking: (work) => !this.idleWorks.has(work),
       audit: { directory: join(this.directory, 'audit'), self: name, peers: () => [name, ...this.otherPeers.keys()], endpoint: (peer) => this.otherPeers.get(peer) },
       views: Object.fromEntries(Object.entries(views).map(([path, view]) => [path, () => Promise.resolve(view())])),

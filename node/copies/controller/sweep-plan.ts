@@ -2,7 +2,7 @@
 // some days after that, and the Secret last. Pure.
 import type { Node, PersistentVolume, Secret } from '../../objects/generated/core-v1.ts'
 import { timeMs } from '../../objects/times.ts'
-import { assignmentOf } from '../../objects/volumes/copies/assignment.ts'
+import { assignmentOf, receiversOf } from '../../objects/volumes/copies/assignment.ts'
 import { repositoriesOf, sourcesOf } from '../../objects/volumes/copies/copies.ts'
 import { firstRoundOf, keyOfRepository, keyOfSecret, placeSecretOf } from '../../objects/volumes/copies/names.ts'
 import { recordOf } from '../../objects/volumes/copies/record.ts'
@@ -43,8 +43,19 @@ export function stateOfKey(secret: Secret, view: SweepView): 'used' | 'unmarked'
   return unusedMs < keptUnusedMs ? 'unused' : 'expired'
 }
 
+function getsCopies(volume: PersistentVolume, holder: string): boolean {
+  const assignment = assignmentOf(volume)
+  return assignment !== undefined && receiversOf(assignment).includes(holder)
+}
+
+/** A holder, and the repositories that it has. */
+export interface Holding {
+  readonly holder: string
+  readonly repositories: readonly string[]
+}
+
 /** What becomes of a repository that a holder has. `foreign`: another cluster may write to it. `keyless`: nobody here can read it. */
-export function verdictOn(holder: string, repository: string, view: SweepView): 'keep' | 'remove' | 'foreign' | 'keyless' {
+export function verdictOn({ holder, repositories }: Holding, repository: string, view: SweepView): 'keep' | 'remove' | 'foreign' | 'keyless' {
   const key = keyOfRepository(repository)
   const secret = view.keys.find((one) => keyIn(one) === key)
   if (placeSecretOf(holder) !== undefined && secret?.metadata.annotations?.[keyClusterAnnotation] !== view.cluster) return 'foreign'
@@ -54,5 +65,8 @@ export function verdictOn(holder: string, repository: string, view: SweepView): 
   if (owner === undefined) return stateOfKey(secret, view) === 'expired' ? 'remove' : 'keep'
   // The record names a repository from the end of the round on in which it was begun.
   const isNew = firstRoundOf(repository) > recordOf(owner).round
-  return isNew || repositoriesOf(owner).some(({ name }) => name === repository) ? 'keep' : 'remove'
+  const named = repositoriesOf(owner)
+  // A disk that was not mounted for a while comes back with the repository from before, and without the one that has replaced it.
+  const isReplaced = !getsCopies(owner, holder) || named.some(({ name, snapshots }) => snapshots.length > 0 && repositories.includes(name))
+  return isNew || !isReplaced || named.some(({ name }) => name === repository) ? 'keep' : 'remove'
 }

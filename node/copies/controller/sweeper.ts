@@ -7,10 +7,11 @@ import { ifNotFound } from '../../client/errors.ts'
 import { secrets } from '../../client/resource-types.ts'
 import type { ControllerDeps } from '../../controllers/controller.ts'
 import type { Secret } from '../../objects/generated/core-v1.ts'
+import type { JsonObject } from '../../objects/json.ts'
 import { keyOfRepository } from '../../objects/volumes/copies/names.ts'
 import type { Holders } from '../holding/holders.ts'
 import { keptUnusedMs } from '../limits.ts'
-import { keyFinalizer, keyIn, keyUnusedAnnotation, stateOfKey, type SweepView, verdictOn } from './sweep-plan.ts'
+import { type Holding, keyFinalizer, keyIn, keyUnusedAnnotation, stateOfKey, type SweepView, verdictOn } from './sweep-plan.ts'
 
 export interface SweeperDeps extends Pick<ControllerDeps, 'client' | 'clock'> {
   readonly logger: Logger
@@ -47,14 +48,15 @@ export class Sweeper {
     const { holders, logger, view } = this.#deps
     try {
       const files = await (await holders()).filesOf(holder, signal)
-      for (const repository of await files.repositories()) {
-        if (!this.#isToRemove(holder, repository)) continue
+      const holding = { holder, repositories: await files.repositories() }
+      for (const repository of holding.repositories) {
+        if (!this.#isToRemove(holding, repository)) continue
         signal.throwIfAborted()
         await files.removeAll(repository)
         logger.debug('a repository that nobody needs was removed', { holder, repository })
       }
       // A place keeps those that its backups name.
-      return (await files.repositories()).filter((repository) => verdictOn(holder, repository, view()) !== 'foreign')
+      return (await files.repositories()).filter((repository) => verdictOn(holding, repository, view()) !== 'foreign')
     } catch (error) {
       if (!(error instanceof ShoalError)) throw error
       logger.debug('a holder of copies was not swept', { holder, error })
@@ -62,8 +64,8 @@ export class Sweeper {
     }
   }
 
-  #isToRemove(holder: string, repository: string): boolean {
-    const verdict = verdictOn(holder, repository, this.#deps.view())
+  #isToRemove(holding: Holding, repository: string): boolean {
+    const verdict = verdictOn(holding, repository, this.#deps.view())
     const nowMs = this.#deps.clock.bootMs()
     const sinceMs = this.#keyless.get(repository) ?? nowMs
     const isWaiting = verdict === 'keyless' && nowMs - sinceMs < keptUnusedMs
@@ -72,7 +74,7 @@ export class Sweeper {
     return verdict === 'remove' || (verdict === 'keyless' && !isWaiting)
   }
 
-  async #patch({ metadata: { name = '', namespace, uid } }: Secret, metadata: { readonly annotations?: { readonly [name: string]: string | null }; readonly finalizers?: readonly string[] }): Promise<void> {
+  async #patch({ metadata: { name = '', namespace, uid } }: Secret, metadata: JsonObject): Promise<void> {
     await this.#deps.client.resource(secrets).patch(name, namespace, { metadata: { uid, ...metadata } }).catch(ifNotFound(undefined))
   }
 

@@ -10,7 +10,7 @@ import { holderFailed } from '../errors.ts'
 import { holderIdleMs } from '../limits.ts'
 import type { RepositoryFiles } from '../repository/files.ts'
 import { FolderFiles } from '../repository/folder-files.ts'
-import { type KubeletAddress, RemoteFiles } from '../repository/remote-files.ts'
+import { type KubeletAddress, type Remote, RemoteFiles } from '../repository/remote-files.ts'
 import { fieldsOf } from '../secret-fields.ts'
 
 /** What this machine knows of the others. */
@@ -21,20 +21,32 @@ export interface HoldersDeps {
   readonly directory: string
   /** As somebody who may read the Secrets of places, unless this is a guest. */
   readonly client: Client
-  readonly membership: Pick<MembershipView, 'members'>
+  readonly membership: MembershipView
   /** By the agreed table. */
   readonly isFullPeer: (node: string) => boolean
   readonly address: (node: string) => KubeletAddress | undefined
 }
 
+const goneError = (node: string): Error => holderFailed.make({ reason: `${node} is gone` })
+
 export class Holders {
   readonly #deps: HoldersDeps
   readonly #own: FolderFiles
   readonly #agent = new Agent({ keepAlive: true, timeout: holderIdleMs })
+  /** By the peers that were asked: what ends the requests to each. A machine that falls silent closes no connection. */
+  readonly #asked = new Map<string, AbortController>()
+  readonly #unfollow: () => void
 
   constructor(deps: HoldersDeps) {
     this.#deps = deps
     this.#own = new FolderFiles(deps.directory)
+    this.#unfollow = deps.membership.onChange(() => {
+      for (const [node, requests] of this.#asked) {
+        if (!this.#isDead(node)) continue
+        this.#asked.delete(node)
+        requests.abort(goneError(node))
+      }
+    })
   }
 
   /** The repositories of a holder; `signal` ends what is asked of them. Rejects with holderFailed. */
@@ -48,6 +60,7 @@ export class Holders {
 
   /** Closes its connections. */
   close(): void {
+    this.#unfollow()
     this.#agent.destroy()
   }
 
@@ -72,11 +85,15 @@ export class Holders {
     return found.name
   }
 
-  #addressOf(node: string): KubeletAddress {
-    const { membership, address } = this.#deps
-    const isDead = membership.members().some(({ name, state }) => name === node && state === 'dead')
-    const found = isDead ? undefined : address(node)
-    if (found === undefined) throw holderFailed.make({ reason: `${node} is gone` })
-    return found
+  #isDead(node: string): boolean {
+    return this.#deps.membership.members().some(({ name, state }) => name === node && state === 'dead')
+  }
+
+  #addressOf(node: string): ReturnType<Remote['address']> {
+    const found = this.#isDead(node) ? undefined : this.#deps.address(node)
+    if (found === undefined) throw goneError(node)
+    const requests = this.#asked.get(node) ?? new AbortController()
+    this.#asked.set(node, requests)
+    return { ...found, gone: requests.signal }
   }
 }

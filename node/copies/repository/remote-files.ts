@@ -29,8 +29,8 @@ export interface KubeletAddress {
 /** How a holder's repositories are reached. */
 export interface Remote {
   readonly holder: string
-  /** Asked for each request, since certificates and addresses change. Throws holderFailed. */
-  readonly address: () => KubeletAddress
+  /** Asked for each request, since certificates and addresses change. `gone` ends it when that peer dies. Throws holderFailed. */
+  readonly address: () => KubeletAddress & { readonly gone: AbortSignal }
   readonly agent: Agent
   /** Ends all requests. */
   readonly signal: AbortSignal
@@ -87,12 +87,13 @@ export class RemoteFiles implements RepositoryFiles {
 
   #ask(method: string, path: string, headers: OutgoingHttpHeaders = {}, content: AsyncIterable<Uint8Array> = Readable.from([])): Promise<IncomingMessage> {
     const { holder, address, agent, signal } = this.#remote
-    const { host, port, serverName, ca, certificate, privateKey } = address()
+    const { host, port, serverName, ca, certificate, privateKey, gone } = address()
     return new Promise((resolve, reject) => {
-      const fail = (error: unknown): void => reject(unreached(error))
+      const fail = (error: unknown): void => reject(unreached(gone.aborted ? gone.reason : error))
       const outgoing = request({
         host, port, servername: serverName, ca, cert: certificate, key: privateKey,
-        method, headers, agent, signal, timeout: holderConnectMs, path: `/shoal/copies/${encodeURIComponent(holder)}/${path}`,
+        agent, signal: AbortSignal.any([signal, gone]), timeout: holderConnectMs,
+        method, headers, path: `/shoal/copies/${encodeURIComponent(holder)}/${path}`,
       }, resolve)
       // This one counts from the moment of the connection on.
       outgoing.setTimeout(holderSilentMs, () => outgoing.destroy(holderFailed.make({ reason: 'it does not answer' })))

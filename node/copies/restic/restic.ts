@@ -32,8 +32,8 @@ const notFound = 127
 const firstBySignal = 128
 /** So much of a snapshot's id is kept. */
 const idChars = 12
-/** It dies with the daemon, and has processor and disk when nobody else wants them, without starving. */
-const behind = ['--pdeathsig', 'KILL', 'nice', '-n', '19', 'ionice', '-t', '-c', '2', '-n', '7']
+/** It dies with the daemon, is the first to be ended if memory runs out, and comes last for processor and disk, without starving. */
+const behind = ['--pdeathsig', 'KILL', 'choom', '-n', '1000', '--', 'nice', '-n', '19', 'ionice', '-t', '-c', '2', '-n', '7']
 
 /** Each function rejects with holderFailed, holderFull, copyDamaged or resticFailed. */
 export class Restic {

@@ -4,7 +4,7 @@ import { timeMs } from '../../objects/times.ts'
 import { type CopyAssignment, receiversOf } from '../../objects/volumes/copies/assignment.ts'
 import { answersTo, failureAt, repositoriesOf } from '../../objects/volumes/copies/copies.ts'
 import { tagOf } from '../../objects/volumes/copies/requests.ts'
-import { retryFirstMs, retryMostMs } from '../limits.ts'
+import { retryFirstMs, retryFullMostMs, retryMostMs } from '../limits.ts'
 import { currentAt, wasTried } from './records.ts'
 
 /** A holder that gets a copy, and the requests that this answers. */
@@ -48,7 +48,8 @@ function dueInMs({ holder, tags }: Delivery, { volume, assignment, attempts, boo
   const failure = failureAt(volume, holder)
   if (failure !== undefined) {
     if (attempt === undefined || !wasTried(failure, tags)) return 0
-    return attempt.endedMs + Math.min(everyMs, retryMostMs, retryFirstMs * 2 ** (failure.tries - 1)) - bootMs
+    const mostMs = failure.kind === 'full' ? retryFullMostMs : Math.min(everyMs, retryMostMs)
+    return attempt.endedMs + Math.min(mostMs, retryFirstMs * 2 ** (failure.tries - 1)) - bootMs
   }
   const newest = currentAt(repositoriesOf(volume), holder)?.snapshots.at(-1)
   if (tags.length > 0 || newest === undefined) return 0

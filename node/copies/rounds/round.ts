@@ -19,12 +19,12 @@ import { type CopyFailure, type CopyRecord, recordAnnotation, recordOf, type Sna
 import { storedText } from '../../objects/volumes/copies/stored.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { copyDamaged, holderFull, notCopied, resticFailed } from '../errors.ts'
-import { checkEveryMs, hookTimeoutMs, pruneAtSnapshots, reasonChars, unreadableChecks } from '../limits.ts'
+import { checkEveryMs, cutBackFromTries, hookTimeoutMs, pruneAtSnapshots, reasonChars, unreadableChecks } from '../limits.ts'
 import type { OpenRepository, Repositories } from '../repositories.ts'
 import { hasSnapshot, type Inventory, inventoryOf, verify } from './inventory.ts'
 import type { Delivery } from './plan.ts'
 import { currentAt, repositoryAt, tidied, withFailure, withRepository, withSnapshot } from './records.ts'
-import { beforeShrinking } from './thinning.ts'
+import { beforeShrinking, cutBack } from './thinning.ts'
 
 export interface RoundDeps {
   /** As somebody who may read this machine's volumes and write their records. */
@@ -33,7 +33,7 @@ export interface RoundDeps {
   readonly logger: Logger
   readonly recorder: EventRecorder
   readonly repositories: Repositories
-  readonly instants: VolumeInstants
+  readonly instants: Pick<VolumeInstants, 'use' | 'forget'>
   readonly volumesDirectory: string
   /** As `fingerprintOf`. */
   readonly fingerprint: (folder: string, signal: AbortSignal) => Promise<string | undefined>
@@ -96,6 +96,7 @@ export class Round {
     // A first copy may take hours, which the others must not wait for.
     ready.sort((a, b) => Number(this.#newest(a) === undefined) - Number(this.#newest(b) === undefined))
     if (ready.length > 0) await this.#trying(ready, () => this.#deliver(ready))
+    for (const destination of ready) this.#makeRoom(destination)
     await this.#write()
     for (const destination of ready) await this.#maintain(destination)
     await this.#write()
@@ -197,9 +198,19 @@ export class Round {
     }
   }
 
+  #makeRoom(destination: Destination): void {
+    if ((this.#fullness(destination)?.tries ?? 0) < cutBackFromTries) return
+    const snapshots = cutBack(repositoryAt(this.#record, destination).snapshots, this.#order.assignment.requests)
+    this.#record = withRepository(this.#record, destination, { snapshots })
+  }
+
+  #fullness({ holder }: Destination): CopyFailure | undefined {
+    return this.#record.failures.find((failure) => failure.holder === holder && failure.kind === 'full')
+  }
+
   /** Removes what was thinned out, and now and then reads data again. What fails here takes no copy away, and is tried after the next round. */
   async #maintain(destination: Destination): Promise<void> {
-    const isFull = this.#record.failures.some(({ holder, kind }) => holder === destination.holder && kind === 'full')
+    const isFull = this.#fullness(destination) !== undefined
     const hasGotCopy = this.#newest(destination)?.round === this.#record.round
     if (this.#isDamaged(destination) || !(isFull || hasGotCopy)) return
     const nowMs = this.#deps.clock.wallMs()

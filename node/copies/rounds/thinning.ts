@@ -3,7 +3,7 @@
 import { timeMs } from '../../objects/times.ts'
 import type { Snapshot } from '../../objects/volumes/copies/record.ts'
 import type { CopyRequest } from '../../objects/volumes/copies/requests.ts'
-import { keptBeforeShrinkingMs, keptLast, keptPeriods } from '../limits.ts'
+import { cutBackSnapshots, keptBeforeShrinkingMs, keptLast, keptPeriods } from '../limits.ts'
 
 const atMs = ({ at }: Snapshot): number => timeMs(at) ?? 0
 
@@ -22,16 +22,26 @@ export function beforeShrinking(snapshots: readonly Snapshot[]): Snapshot | unde
   return isKept ? larger : undefined
 }
 
+function requested(newestFirst: readonly Snapshot[], requests: readonly CopyRequest[]): readonly Snapshot[] {
+  const isFor = (by: string) => ({ tags = [] }: Snapshot): boolean => tags.some((tag) => tag.startsWith(`${by}/`))
+  return requests.flatMap(({ by, keep = 1 }) => newestFirst.filter(isFor(by)).slice(0, keep))
+}
+
 /** The snapshots that stay, oldest first as they are given. A holder that gets no rounds keeps only what was requested. */
 export function thinned(snapshots: readonly Snapshot[], requests: readonly CopyRequest[], getsRounds: boolean): readonly Snapshot[] {
   const newestFirst = snapshots.toReversed()
-  const requested = requests.flatMap(({ by, keep = 1 }) =>
-    newestFirst.filter(({ tags = [] }) => tags.some((tag) => tag.startsWith(`${by}/`))).slice(0, keep))
   const regular = [
     ...newestFirst.slice(0, keptLast),
     ...keptPeriods.flatMap(({ periodMs, count }) => lastOfPeriods(newestFirst, periodMs, count)),
     beforeShrinking(snapshots),
   ]
-  const kept = new Set([newestFirst[0], ...requested, ...(getsRounds ? regular : [])])
+  const kept = new Set([newestFirst[0], ...requested(newestFirst, requests), ...(getsRounds ? regular : [])])
   return snapshots.filter((snapshot) => kept.has(snapshot))
+}
+
+/** Without some of the oldest, for a holder that has no room: a new copy is worth more than they are. */
+export function cutBack(snapshots: readonly Snapshot[], requests: readonly CopyRequest[]): readonly Snapshot[] {
+  const kept = new Set([...snapshots.slice(-keptLast), ...requested(snapshots.toReversed(), requests), beforeShrinking(snapshots)])
+  const given = snapshots.filter((snapshot) => !kept.has(snapshot)).slice(0, cutBackSnapshots)
+  return snapshots.filter((snapshot) => !given.includes(snapshot))
 }

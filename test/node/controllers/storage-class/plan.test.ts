@@ -7,7 +7,14 @@ describe('controllers / storage class / plan', () => {
   it('makes it once, also in clusters that began without it', () => {
     equal(planStorageClass(undefined, []).kind, 'nothing')
     equal(planStorageClass({ metadata: { name: 'kube-system' } }, []).kind, 'make')
-    equal(planStorageClass({ metadata: { name: 'kube-system', annotations: { 'shoal.dev/local-path-made': 'true' } } }, []).kind, 'nothing')
+    equal(planStorageClass({ metadata: { name: 'kube-system', annotations: { 'shoal.dev/local-path-made': 'true', 'shoal.dev/copied-made': 'true' } } }, [], 8).kind, 'nothing')
+  })
+
+  it('makes the class with copies when all peers can make them, and not as the default', () => {
+    const upgraded = { metadata: { name: 'kube-system', annotations: { 'shoal.dev/local-path-made': 'true' } } }
+    equal(planStorageClass(upgraded, [], 7).kind, 'later')
+    const plan = planStorageClass(upgraded, [], 8)
+    deepEqual(plan.kind === 'make' && [plan.storageClass.metadata, plan.storageClass.parameters], [{ name: 'copied' }, { 'shoal.dev/copies': '2' }])
   })
 
   it('lets claims grow, as folders know no size', () => {

@@ -1,0 +1,54 @@
+// Rounds by the real restic. Its faults take long, and are in test/e2e/unattended/copies-faults.long.test.ts.
+import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
+import { chmodSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import { timestamp } from '../../../../node/base/clock.ts'
+import { fingerprintOf } from '../../../../node/copies/rounds/fingerprint.ts'
+import { CopiesBench } from '../../../support/copies/bench.ts'
+import { minuteMs, startMs } from '../../../support/copies/fixtures.ts'
+import { filesWith } from '../../../support/disk-search.ts'
+
+describe('copies / rounds / round', function () {
+  this.timeout(120_000)
+  let bench: CopiesBench
+  beforeEach(() => {
+    bench = new CopiesBench()
+    bench.write('book', 'a line of the ledger')
+  })
+  afterEach(() => bench.remove())
+
+  it('brings an encrypted copy, lets it count as new for one write while nothing changes, and copies no folder that is gone', async () => {
+    await bench.round()
+    const first = bench.newest
+    deepEqual(filesWith('a line of the ledger', join(bench.directory, 'b')), [])
+    equal(readFileSync(join(await bench.restore(), 'book'), 'utf8'), 'a line of the ledger')
+    const writes = bench.api.writes.length
+    await bench.round(5 * minuteMs)
+    deepEqual([bench.newest.id, bench.newest.at, bench.instants, bench.api.writes.length - writes], [first.id, timestamp(startMs + 5 * minuteMs), 1, 1])
+    rmSync(bench.folder, { recursive: true })
+    await bench.round(5 * minuteMs)
+    equal(bench.newest.id, first.id)
+    match(bench.events.join(), /^CopyFailed: .*the folder of the volume is gone/)
+  })
+
+  it('says what to install on a machine without restic', async () => {
+    const path = process.env['PATH']
+    for (const name of ['setpriv', 'choom', 'nice', 'ionice']) symlinkSync(execFileSync('which', [name], { encoding: 'utf8' }).trim(), join(bench.directory, name))
+    process.env['PATH'] = bench.directory
+    await bench.round().finally(() => {
+      process.env['PATH'] = path
+    })
+    deepEqual(bench.record.failures.map(({ kind, reason }) => [kind, reason]), [['volume', 'this machine has no restic: install it there (apt install restic)']])
+  })
+
+  it('sees every change by its fingerprint, and has none of a volume that was just written', async () => {
+    const { signal } = new AbortController()
+    const before = await fingerprintOf(bench.folder, signal, 0)
+    ok(before !== undefined)
+    equal(await fingerprintOf(bench.folder, signal, 0), before)
+    chmodSync(join(bench.folder, 'book'), 0o600)
+    notEqual(await fingerprintOf(bench.folder, signal, 0), before)
+    equal(await fingerprintOf(bench.folder, signal, 60), undefined)
+  })
+})
