@@ -19,7 +19,7 @@ import type { Metrics } from '../../base/metrics.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { keyExchange } from '../../platform/key-exchange.ts'
-import { dropUnsigned } from '../../platform/tls-clients.ts'
+import { dropUnsigned, judgeClient } from '../../platform/tls-clients.ts'
 import { kubeletCannotListen, kubeletRefused } from '../errors.ts'
 import type { Images } from '../images/images.ts'
 import { callerIdleMs, callerSilentMs, endpointOutWaitMs, serverHeaderBytes } from '../limits.ts'
@@ -73,6 +73,8 @@ export class KubeletServer {
   readonly #openRequests: OpenRequests
   readonly #sockets = new Set<Duplex>()
   #server: Server | undefined
+  /** PEM: whose clients are believed. */
+  #authorities = ''
 
   constructor(deps: ServerDeps, options: Pick<KubeletOptions, 'port' | 'listenAddress' | 'certificates'>) {
     this.#deps = deps
@@ -97,6 +99,8 @@ export class KubeletServer {
     // Before the handshake too: one that never ends would hold up the stop.
     server.on('connection', (socket) => this.#follow(socket))
     server.on('secureConnection', (socket) => this.#follow(socket))
+    this.#authorities = certificates.ca
+    server.prependListener('secureConnection', (socket: TLSSocket) => judgeClient(socket, this.#authorities, this.#deps.clock.wallMs()))
     this.#server = server
     await new Promise<void>((resolve, reject) => {
       const refuse = (error: Error): void => reject(kubeletCannotListen.make({ port: this.#options.port, reason: error.message }, error))
@@ -120,6 +124,7 @@ export class KubeletServer {
 
   renew(certificates: ServerCertificates): void {
     this.#server?.setSecureContext(contextOf(certificates))
+    this.#authorities = certificates.ca
     dropUnsigned(this.#sockets, certificates.ca)
   }
 
