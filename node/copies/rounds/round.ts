@@ -16,6 +16,7 @@ import { type CopyAssignment, receiversOf } from '../../objects/volumes/copies/a
 import { repositoriesOf } from '../../objects/volumes/copies/copies.ts'
 import { holderWords, placeSecretOf, repositoryName } from '../../objects/volumes/copies/names.ts'
 import { type CopyFailure, type CopyRecord, recordAnnotation, recordOf, type Snapshot } from '../../objects/volumes/copies/record.ts'
+import { requestsOf, tagOf } from '../../objects/volumes/copies/requests.ts'
 import { storedText } from '../../objects/volumes/copies/stored.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { copyDamaged, holderFull, notCopied, resticFailed } from '../errors.ts'
@@ -157,6 +158,11 @@ export class Round {
       throw notCopied.make({ reason: 'the folder of the volume is gone from its peer: have the claim come back from a copy' })
     }
     const at = timestamp(clock.wallMs())
+    const still = assignment.requests.filter(({ isStill }) => isStill === true).map(tagOf)
+    const [only] = destinations
+    if (only !== undefined && destinations.length === 1 && only.tags.some((tag) => still.includes(tag))) {
+      return this.#backUp(only, { folder, atMs: clock.wallMs(), frozenMs: 0 }, undefined, () => this.#checkStill(still))
+    }
     // A hook may write something, or be what brings the data to the disk.
     const fingerprint = assignment.hook === undefined ? await this.#deps.fingerprint(folder, signal) : undefined
     const changed = destinations.filter((destination) => !this.#confirm(destination, fingerprint, at))
@@ -170,6 +176,13 @@ export class Round {
     })
   }
 
+  /** Pods may have written meanwhile if such a request was withdrawn. */
+  async #checkStill(tags: readonly string[]): Promise<void> {
+    const { items } = await this.#deps.client.resource(persistentVolumes).list({ fieldSelector: `metadata.name=${this.#name}` }, this.#order.signal)
+    const standing = items.flatMap(requestsOf).map(tagOf)
+    if (!tags.every((tag) => standing.includes(tag))) throw notCopied.make({ reason: 'the request for this copy was withdrawn' })
+  }
+
   /** If the volume is as it was for the holder's newest copy, that one counts as new; answers whether it is. */
   #confirm(destination: Destination, fingerprint: string | undefined, at: string): boolean {
     const { last } = destination.learnt
@@ -179,11 +192,12 @@ export class Round {
     return true
   }
 
-  async #backUp(destination: Destination, instant: Instant, fingerprint: string | undefined): Promise<void> {
+  async #backUp(destination: Destination, instant: Instant, fingerprint: string | undefined, check?: () => Promise<void>): Promise<void> {
     const { restic, learnt, tags } = destination
     const before = this.#newest(destination)
     try {
       const { id, bytes } = await restic.backup(instant, before?.id)
+      await check?.()
       await this.#verify(destination, id)
       learnt.last = fingerprint === undefined ? undefined : { id, fingerprint }
       this.#record = withSnapshot(this.#record, destination, { id, round: this.#record.round, at: timestamp(instant.atMs), bytes, ...(tags.length === 0 ? {} : { tags }) })

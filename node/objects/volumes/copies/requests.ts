@@ -1,6 +1,6 @@
 // "Take a copy now": how a move or a backup asks that of a volume, also of one that has no copies otherwise. Each asker has an annotation
 // of its own on the PersistentVolume; the answer stands in the record (copies.ts). Pure.
-import { numberIn, stringIn } from '../../access.ts'
+import { isTrue, numberIn, stringIn } from '../../access.ts'
 import type { PersistentVolume } from '../../generated/core-v1.ts'
 import type { Json } from '../../json.ts'
 import { storedIn, storedText, unlessEmpty } from './stored.ts'
@@ -17,6 +17,8 @@ export interface CopyRequest {
   readonly to?: string | undefined
   /** So many of the newest copies that this asker got are not thinned out while the annotation stands; 1 if absent. */
   readonly keep?: number | undefined
+  /** No Pod has the volume for as long as the request stands, so its folder is read as it is, and takes no further room. */
+  readonly isStill?: boolean | undefined
 }
 
 /** The name of an asker's annotation. Whoever needs its copies no more removes it. */
@@ -27,7 +29,7 @@ export const requesting = ({ by, ...rest }: CopyRequest): { readonly [name: stri
 
 /** The request that this JSON says. */
 export const requestIn = (value: Json | undefined, by: string): CopyRequest =>
-  ({ by, id: stringIn(value, 'id'), to: unlessEmpty(stringIn(value, 'to')), keep: numberIn(value, 'keep') })
+  ({ by, id: stringIn(value, 'id'), to: unlessEmpty(stringIn(value, 'to')), keep: numberIn(value, 'keep'), isStill: isTrue(value, 'isStill') || undefined })
 
 /** The requests that stand on a volume, answered or not. */
 export function requestsOf(volume: PersistentVolume): readonly CopyRequest[] {
