@@ -30,17 +30,30 @@ export function planMove(attempt: Attempt): ReplacingPlan {
   const asked = moveRequestOf(volume)
   if (asked?.id.startsWith(`${progress.attempt}-`) !== true) return asking(attempt, 'first')
   const isLast = asked.id.startsWith(`${progress.attempt}-last-`) && volume.metadata.annotations?.[replacedBy] === successor.metadata.name
-  const pass = planPass(attempt, successor, asked, isLast ? 'last pass' : 'first pass')
+  const isStill = !isLast && hasNoFirstPass(volume)
+  const pass = isStill ? undefined : planPass(attempt, successor, asked, passWords(asked, isLast))
   if (pass !== undefined) return pass
   const done = `The volume has moved from ${progress.from} to ${progress.place}, with all its data.`
   if (isLast) return inheriting(attempt, successor) ?? switching(attempt, successor, done)
-  return planSiblings(attempt) ?? stopping(attempt, successor) ?? { ...asking(attempt, 'last'), needsStandstill: true }
+  return planSiblings(attempt) ?? stopping(attempt, successor) ?? { ...asking(attempt, 'last', isStill), needsStandstill: true }
+}
+
+/** Its peer cannot copy it while Pods write, most likely for want of room for a staging folder. It can once they have stopped. */
+function hasNoFirstPass(volume: PersistentVolume): boolean {
+  const asked = moveRequestOf(volume)
+  const failure = asked === undefined ? undefined : failureOf(volume, asked)
+  return failure?.kind === 'volume' && failure.tries >= copyTriesMost
+}
+
+function passWords({ isStill }: CopyRequest, isLast: boolean): string {
+  if (isStill === true) return 'it could not be copied while its Pods ran, so they wait for all of it'
+  return isLast ? 'last pass' : 'first pass'
 }
 
 /** The volume's version makes the id one that no earlier copy answers. */
-function asking({ volume, progress }: Attempt, pass: 'first' | 'last'): ReplacingPlan {
+function asking({ volume, progress }: Attempt, pass: 'first' | 'last', isStill = false): ReplacingPlan {
   const id = `${progress.attempt}-${pass}-${volume.metadata.resourceVersion}`
-  return { step: { kind: 'volume', volume, annotations: requesting({ by: mover, id, to: progress.place, keep: 2 }) } }
+  return { step: { kind: 'volume', volume, annotations: requesting({ by: mover, id, to: progress.place, keep: 2, isStill }) } }
 }
 
 /** Undefined once the new volume holds the copy that answers the request. */
@@ -80,5 +93,6 @@ function planSiblings(attempt: Attempt): ReplacingPlan | undefined {
 function hasFirstPass(sibling: Sibling): boolean {
   const successor = successorOf(sibling)
   if (successor === undefined) return false
-  return sibling.volume.metadata.annotations?.[replacedBy] === successor.metadata.name || fillingOf(successor)?.state === 'filled'
+  const isClosed = sibling.volume.metadata.annotations?.[replacedBy] === successor.metadata.name
+  return isClosed || hasNoFirstPass(sibling.volume) || fillingOf(successor)?.state === 'filled'
 }
