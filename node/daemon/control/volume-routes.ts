@@ -6,6 +6,7 @@ import type { Client } from '../../client/client.ts'
 import { isNotFound } from '../../client/errors.ts'
 import { nodes as nodeType, persistentVolumeClaims as claimType, persistentVolumes as volumeType, pods as podType } from '../../client/resource-types.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
+import { controllerOf } from '../../objects/pods/owners.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { ageCell } from '../../objects/times.ts'
 import { abandonVolume } from '../../objects/volumes/annotations.ts'
@@ -72,7 +73,9 @@ export async function claimsAt(client: Client, node: string): Promise<readonly s
   const named = new Set(claims.items.map(({ spec }) => spec?.volumeName))
   // What a move has left behind is deleted in a moment.
   const isLeftOver = ({ metadata }: PersistentVolume): boolean => metadata.annotations?.[moving] !== undefined && !named.has(metadata.name)
-  const here = volumes.items.filter((volume) => homeOf(volume) === node && volume.metadata.deletionTimestamp === undefined && !isLeftOver(volume))
+  const goingWithPods = new Set(claims.items.filter(({ metadata }) => controllerOf(metadata)?.kind === 'Pod').map(({ spec }) => spec?.volumeName))
+  const lasts = (volume: PersistentVolume): boolean => volume.metadata.deletionTimestamp === undefined && !isLeftOver(volume) && !goingWithPods.has(volume.metadata.name)
+  const here = volumes.items.filter((volume) => homeOf(volume) === node && lasts(volume))
   const nameOf = (volume: PersistentVolume): string => {
     const reference = volume.spec?.claimRef
     if (isSetAside(volume)) return `${volume.metadata.name} (set aside)`

@@ -27,6 +27,10 @@ describe('daemon / volume routes', () => {
     for (const one of [volume, kept, makeVolume('elsewhere', { nodeAffinity: onNode('n2') }), makeVolume('anywhere', {})]) api.put('/api/v1/persistentvolumes', one as never)
     deepEqual(await claimsAt(client, 'n1'), ['default/data', 'kept'])
     deepEqual(await claimsAt(client, 'n3'), [])
+    const ofPod = [{ apiVersion: 'v1', kind: 'Pod', name: 'web', uid: 'p', controller: true }]
+    api.put('/api/v1/namespaces/default/persistentvolumeclaims', makeClaim({ volumeName: 'v' }, { ownerReferences: ofPod }))
+    api.put('/api/v1/persistentvolumes', makeVolume('old', { nodeAffinity: onNode('n1') }, { annotations: { 'shoal.dev/set-aside': '2026-01-01T00:00:00Z' } }))
+    deepEqual(await claimsAt(client, 'n1'), ['kept', 'old (set aside)'])
   })
 
   it('gives up the volume of a peer that is gone, and of a living one only when forced', async () => {
