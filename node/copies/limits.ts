@@ -63,8 +63,6 @@ export const reserveMostBytes = 20 * 2 ** 30
 export const holderSilentMs = 15 * minuteMs
 /** One that cannot be connected to within this time, too. */
 export const holderConnectMs = 10_000
-/** A connection to a holder that is not used so long is closed. */
-export const holderIdleMs = 4_000
 /** Restic's files have some 16 MiB; a larger one than this is refused. */
 export const fileMostBytes = 256 * 2 ** 20
 /** A longer listing is refused: it would be that of more than 10 TiB. */

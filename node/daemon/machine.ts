@@ -2,6 +2,7 @@
 // which they need each other. Both read the cluster through the API; whose API that is, is the caller's matter. It decides nothing itself.
 import { join } from 'node:path'
 import type { Random } from '../../protocol/base/random.ts'
+import { requestTo } from '../apiserver/kubelets/kubelet-connection.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
@@ -186,19 +187,23 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
 }
 
 /** This machine's part in the copies of volumes. */
-function copyingOf({ clock, logger, metrics, random, peer }: MemberDeps, options: Settings, api: MachineAccess, { instants }: Kubelet): Copying {
+function copyingOf({ clock, logger, metrics, random, peer }: MemberDeps, options: Settings, api: MachineAccess, kubelet: Kubelet): Copying {
   const self = peer.identity.file.name
   const common = { clock, logger: logger.child('kubelet') }
   return new Copying({
     ...common,
     self,
-    instants,
+    instants: kubelet.instants,
+    makeRoom: () => kubelet.makeRoom(),
     client: createClient(api.volumes),
     recorder: createEventRecorder({ ...common, client: api.events, random, metrics }, 'volume-copies', self),
     volumes: api.informers.of(persistentVolumes),
     membership: peer.members,
     isFullPeer: (node) => peer.peers().some(({ name, role }) => name === node && role === 'peer'),
-    address: (node) => api.access.endpoint(node),
+    address: (node) => {
+      const endpoint = api.access.endpoint(node)
+      return endpoint === undefined ? undefined : requestTo(endpoint)
+    },
   }, options.dataDirectory)
 }
 

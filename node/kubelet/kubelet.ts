@@ -265,6 +265,10 @@ class NodeKubelet implements Kubelet {
     await this.#tidy('the observed version', () => this.#version.save())
   }
 
+  makeRoom(): Promise<boolean> {
+    return this.#reclaimer.makeRoom(true)
+  }
+
   get images(): Images {
     return this.#images
   }

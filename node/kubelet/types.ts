@@ -140,6 +140,8 @@ export interface Kubelet extends Startable {
   readonly images: ImageStore
   /** Its volumes as of one instant, for those who copy them. */
   readonly instants: VolumeInstants
+  /** Removes the oldest folder that is kept of a deleted volume; answers whether there was one. */
+  makeRoom(): Promise<boolean>
   /** Loads a docker or OCI archive into this peer's runtime. Throws imageLoadFailed. */
   loadImage(archive: string | Readable): Promise<void>
   /** This peer belongs to the cluster no more: its Pods end, and nothing starts. Resolves when none is left. */

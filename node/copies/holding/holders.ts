@@ -1,16 +1,15 @@
 // The way from this machine to the repositories of any holder: its own folder, another peer's kubelet, or a place of backups. A guest gets
 // neither the keys of a bucket nor anything of another guest, so it asks a full peer, which passes its requests on (desk.ts).
-import { Agent } from 'node:https'
+import type { RequestOptions } from 'node:https'
 import type { MembershipView } from '../../base/views.ts'
 import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { secrets } from '../../client/resource-types.ts'
 import { copiesNamespace, placeSecretOf } from '../../objects/volumes/copies/names.ts'
 import { holderFailed } from '../errors.ts'
-import { holderIdleMs } from '../limits.ts'
 import type { RepositoryFiles } from '../repository/files.ts'
 import { FolderFiles } from '../repository/folder-files.ts'
-import { type KubeletAddress, type Remote, RemoteFiles } from '../repository/remote-files.ts'
+import { type Remote, RemoteFiles } from '../repository/remote-files.ts'
 import { fieldsOf } from '../secret-fields.ts'
 
 /** What this machine knows of the others. */
@@ -24,7 +23,10 @@ export interface HoldersDeps {
   readonly membership: MembershipView
   /** By the agreed table. */
   readonly isFullPeer: (node: string) => boolean
-  readonly address: (node: string) => KubeletAddress | undefined
+  /** Where a request to a machine's kubelet goes, and by which certificates. */
+  readonly address: (node: string) => RequestOptions | undefined
+  /** As in `FolderFiles`. */
+  readonly makeRoom: () => Promise<boolean>
 }
 
 const goneError = (node: string): Error => holderFailed.make({ reason: `${node} is gone` })
@@ -32,14 +34,13 @@ const goneError = (node: string): Error => holderFailed.make({ reason: `${node} 
 export class Holders {
   readonly #deps: HoldersDeps
   readonly #own: FolderFiles
-  readonly #agent = new Agent({ keepAlive: true, timeout: holderIdleMs })
   /** By the peers that were asked: what ends the requests to each. A machine that falls silent closes no connection. */
   readonly #asked = new Map<string, AbortController>()
   readonly #unfollow: () => void
 
   constructor(deps: HoldersDeps) {
     this.#deps = deps
-    this.#own = new FolderFiles(deps.directory)
+    this.#own = new FolderFiles(deps.directory, deps.makeRoom)
     this.#unfollow = deps.membership.onChange(() => {
       for (const [node, requests] of this.#asked) {
         if (!this.#isDead(node)) continue
@@ -58,14 +59,13 @@ export class Holders {
     return this.#through(isFullPeer(self) || isFullPeer(holder) ? holder : this.#anyFullPeer(), holder, signal)
   }
 
-  /** Closes its connections. */
+  /** Follows the members no more. */
   close(): void {
     this.#unfollow()
-    this.#agent.destroy()
   }
 
   #through(peer: string, holder: string, signal: AbortSignal): RepositoryFiles {
-    return new RemoteFiles({ holder, address: () => this.#addressOf(peer), agent: this.#agent, signal })
+    return new RemoteFiles({ holder, address: () => this.#addressOf(peer), signal })
   }
 
   async #place(holder: string, name: string, signal: AbortSignal): Promise<RepositoryFiles> {
@@ -94,6 +94,6 @@ export class Holders {
     if (found === undefined) throw goneError(node)
     const requests = this.#asked.get(node) ?? new AbortController()
     this.#asked.set(node, requests)
-    return { ...found, gone: requests.signal }
+    return { options: found, gone: requests.signal }
   }
 }

@@ -16,10 +16,13 @@ const passingFolder = '.passing'
 
 export class FolderFiles implements RepositoryFiles {
   readonly #directory: string
+  readonly #makeRoom: () => Promise<boolean>
   #tidied: Promise<void> | undefined
 
-  constructor(directory: string) {
+  /** `makeRoom` removes something from the disk that is worth less than a copy, and answers whether there was any. */
+  constructor(directory: string, makeRoom = (): Promise<boolean> => Promise.resolve(false)) {
     this.#directory = directory
+    this.#makeRoom = makeRoom
   }
 
   async repositories(): Promise<readonly string[]> {
@@ -82,11 +85,12 @@ export class FolderFiles implements RepositoryFiles {
     for (let folder = dirname(path); folder.startsWith(this.#directory); folder = dirname(folder)) await syncFolder(folder)
   }
 
-  async #keepReserve({ kind }: FileName, sizeBytes: number): Promise<void> {
+  async #keepReserve(file: FileName, sizeBytes: number): Promise<void> {
     const { bavail, blocks, bsize } = await statfs(this.#directory)
     const reserveBytes = Math.min(reserveMostBytes, blocks * bsize * reserveShare)
     // Indexes may use half of it: without them nothing could be pruned to make room.
-    if (bavail * bsize - sizeBytes >= (kind === 'data' ? reserveBytes : reserveBytes / 2)) return
+    if (bavail * bsize - sizeBytes >= (file.kind === 'data' ? reserveBytes : reserveBytes / 2)) return
+    if (await this.#makeRoom()) return this.#keepReserve(file, sizeBytes)
     throw holderFull.make({ reason: `its disk has no room for it: the last ${Math.round(reserveBytes / 2 ** 20)} MiB stay free` })
   }
 

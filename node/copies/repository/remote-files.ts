@@ -1,7 +1,7 @@
 // The repositories of a holder as another peer's kubelet serves them, over its authenticated port. That peer may be a guest, so what it
 // answers is bounded and checked.
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
-import { type Agent, request } from 'node:https'
+import { request, type RequestOptions } from 'node:https'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { messageOf, ShoalError } from '../../base/errors.ts'
@@ -16,22 +16,11 @@ import type { ByteRange, FileKind, FileName, ListedFile, RepositoryFiles } from 
 import { isDigest, restPathOf } from './rest-paths.ts'
 import { fullStatus } from './rest-server.ts'
 
-/** Where a kubelet is reached, and by which certificates. */
-export interface KubeletAddress {
-  readonly host: string
-  readonly port: number
-  readonly serverName: string
-  readonly ca: string
-  readonly certificate: string
-  readonly privateKey: string
-}
-
 /** How a holder's repositories are reached. */
 export interface Remote {
   readonly holder: string
   /** Asked for each request, since certificates and addresses change. `gone` ends it when that peer dies. Throws holderFailed. */
-  readonly address: () => KubeletAddress & { readonly gone: AbortSignal }
-  readonly agent: Agent
+  readonly address: () => { readonly options: RequestOptions; readonly gone: AbortSignal }
   /** Ends all requests. */
   readonly signal: AbortSignal
 }
@@ -86,14 +75,17 @@ export class RemoteFiles implements RepositoryFiles {
   }
 
   #ask(method: string, path: string, headers: OutgoingHttpHeaders = {}, content: AsyncIterable<Uint8Array> = Readable.from([])): Promise<IncomingMessage> {
-    const { holder, address, agent, signal } = this.#remote
-    const { host, port, serverName, ca, certificate, privateKey, gone } = address()
+    const { holder, address, signal } = this.#remote
+    const { options, gone } = address()
     return new Promise((resolve, reject) => {
       const fail = (error: unknown): void => reject(unreached(gone.aborted ? gone.reason : error))
       const outgoing = request({
-        host, port, servername: serverName, ca, cert: certificate, key: privateKey,
-        agent, signal: AbortSignal.any([signal, gone]), timeout: holderConnectMs,
-        method, headers, path: `/shoal/copies/${encodeURIComponent(holder)}/${path}`,
+        ...options,
+        method,
+        headers,
+        path: `/shoal/copies/${encodeURIComponent(holder)}/${path}`,
+        signal: AbortSignal.any([signal, gone]),
+        timeout: holderConnectMs,
       }, resolve)
       // This one counts from the moment of the connection on.
       outgoing.setTimeout(holderSilentMs, () => outgoing.destroy(holderFailed.make({ reason: 'it does not answer' })))

@@ -3,19 +3,19 @@ import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
-import { createServer, type Server } from 'node:https'
+import { createServer, type RequestOptions, type Server } from 'node:https'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { TLSSocket } from 'node:tls'
 import { required } from '../../../../protocol/base/assert.ts'
+import { requestTo } from '../../../../node/apiserver/kubelets/kubelet-connection.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { holderFull } from '../../../../node/copies/errors.ts'
 import { Desk } from '../../../../node/copies/holding/desk.ts'
 import { Holders } from '../../../../node/copies/holding/holders.ts'
 import { type FileName, pathOf, type RepositoryFiles } from '../../../../node/copies/repository/files.ts'
-import type { KubeletAddress } from '../../../../node/copies/repository/remote-files.ts'
 import { machineOf } from '../../../../node/kubelet/server/access.ts'
 import { parseRequest } from '../../../../node/kubelet/server/requests.ts'
 import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
@@ -59,11 +59,12 @@ describe('copies / holding / desk', () => {
     for (const name of names) membership.set(name, 'alive')
     for (const self of names) {
       const { cert, key, ca } = await certificates.machine(self, self)
-      const address = (node: string): KubeletAddress | undefined => {
+      const address = (node: string): RequestOptions | undefined => {
         const bound = servers.get(node)?.address()
-        return typeof bound === 'object' && bound !== null ? { host: '127.0.0.1', port: bound.port, serverName: 'n1', ca, certificate: cert, privateKey: key } : undefined
+        return typeof bound === 'object' && bound !== null ? requestTo({ host: '127.0.0.1', port: bound.port, serverName: 'n1', ca, certificate: cert, privateKey: key }) : undefined
       }
-      const holders = new Holders({ self, directory: join(directory, self), client: createClient(isFullPeer(self) ? api : new FakeApi()), membership, isFullPeer, address })
+      const client = createClient(isFullPeer(self) ? api : new FakeApi())
+      const holders = new Holders({ self, directory: join(directory, self), client, membership, isFullPeer, address, makeRoom: () => Promise.resolve(false) })
       const desk = new Desk({ self, holders, isFullPeer, volumes: () => (isFullPeer(self) ? volumes : []) })
       const server = createServer({ cert: certificates.server.certificate, key: certificates.server.key, ca, requestCert: true }, (request, response) => {
         const asked = parseRequest(request.url ?? '', 0)
