@@ -1,6 +1,7 @@
 // Why a Node does not take Pods, or does not run them. Pure. Source: Kubernetes documentation, "Node Status".
 import type { Node } from '../generated/core-v1.ts'
 import { isPodTerminal } from '../pods/lifecycle.ts'
+import { shortagesOf } from '../pods/node-shortages.ts'
 import { amountsOf, podRequests } from '../pods/requests.ts'
 import { broken, note, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
@@ -8,14 +9,6 @@ import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
 import { amountText, counted, forHowLong } from './words.ts'
 import type { World } from './world.ts'
-
-/** Conditions that tell of a trouble when they are true, with what helps. */
-const pressures: ReadonlyMap<string, readonly [what: string, remedy: string]> = new Map([
-  ['MemoryPressure', ['It is short of memory, and evicts Pods', 'Give its Pods limits for memory, or move some elsewhere. `kubectl top pods -A` shows who uses it.']],
-  ['DiskPressure', ['Its disk is nearly full, and it evicts Pods', 'Free space on that machine.']],
-  ['PIDPressure', ['It has too many processes', 'Find the program on that machine that starts them.']],
-  ['NetworkUnavailable', ['Its network is not set up', 'Run `shoal doctor` on that machine.']],
-])
 
 function readyCauses({ status }: Node, nowMs: number): readonly Cause[] {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready')
@@ -28,15 +21,14 @@ function readyCauses({ status }: Node, nowMs: number): readonly Cause[] {
 /** The Node by itself, without its Pods. */
 export function whyNode(node: Node, world: World): Answer {
   const { metadata: { name = '' }, spec, status } = node
-  const pressed = (status?.conditions ?? []).flatMap(({ type, status: is }) => {
-    const words = is === 'True' ? pressures.get(type) : undefined
-    return words === undefined ? [] : [broken(...words)]
-  })
+  const pressed = shortagesOf(node).map(({ what, remedy }) => broken(what.replace(/^i/, 'I'), remedy))
+  const hasNoNetwork = status?.conditions?.some(({ type, status: is }) => type === 'NetworkUnavailable' && is === 'True') === true
+  const unconnected = hasNoNetwork ? [broken('Its network is not set up', 'Run `shoal doctor` on that machine.')] : []
   const cordoned = spec?.unschedulable === true ? [note('It is cordoned, and takes no new Pods', `\`kubectl uncordon ${name}\` opens it again.`)] : []
   // Those of Kubernetes say what the conditions have said.
   const taints = (spec?.taints ?? []).filter(({ key, effect }) => !key.startsWith('node.kubernetes.io/') && effect !== 'PreferNoSchedule')
   const tainted = taints.map(({ key, value = '', effect }) => note(`It takes only Pods that tolerate the taint ${key}${value === '' ? '' : `=${value}`}:${effect}`))
-  const causes = [...finalizerCauses(kinds.nodes, node, world.nowMs), ...readyCauses(node, world.nowMs), ...pressed, ...cordoned, ...tainted]
+  const causes = [...finalizerCauses(kinds.nodes, node, world.nowMs), ...readyCauses(node, world.nowMs), ...pressed, ...unconnected, ...cordoned, ...tainted]
   return { subject: subjectOf(kinds.nodes, node), causes, well: 'It is Ready.' }
 }
 
