@@ -1,7 +1,7 @@
 // Reads the files of a project: texts as people save them, and what is bound into containers. All other files of this folder are pure
 // or get their bytes from here.
 import { isUtf8 } from 'node:buffer'
-import { readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { failureCode } from '../../platform/failures.ts'
 import { mistake } from './errors.ts'
@@ -79,6 +79,8 @@ function filesIn(root: string): readonly ProjectFile[] | string {
     if (waiting.length > maxBoundEntries) return `has more than ${maxBoundEntries} files`
     if (litter.has(path.split('/').at(-1) ?? '')) continue
     const whole = join(root, path)
+    // Node reads such a name with a replacement character, under which there is no file.
+    if (path.includes('\uFFFD') && !existsSync(whole)) return `has a file whose name is not UTF-8: ${path}`
     const stats = statOf(whole)
     // A link that leads out of the folder leads nowhere in a container either.
     if (stats === undefined || !isWithin(realpathSync(whole), root)) continue

@@ -1,8 +1,9 @@
 // Volumes, bound paths, configs and secrets: what is written is kept, or the writing fails, or the project is refused.
 import { deepEqual, equal, match, ok, throws } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { readBound } from '../../../../node/deploy/compose/disk.ts'
 import type { ConvertOptions } from '../../../../node/deploy/convert/types.ts'
 import type { Volume } from '../../../../node/objects/generated/core-v1.ts'
 import { type Converted, converted, type Files, projectFolder } from '../../../support/projects/folders.ts'
@@ -119,6 +120,12 @@ volumes: { x:, y: }`)
     const { data = {}, binaryData, immutable } = result.one('ConfigMap', name)
     deepEqual(items.map(({ path, mode }) => [path, mode]), [['a.conf', 0o644], ['logo.png', 0o644], ['bin/run.sh', 0o755], ['cache/.mount-point', 0o644]])
     deepEqual([data['a.conf'], binaryData, immutable], ['\uFEFF$a\r\n', { 'logo.png': 'iQA=' }, true])
+  })
+
+  it('does not pass over a bound file whose name is not UTF-8', () => {
+    const folder = projectFolder({ 'index.html': 'hello' })
+    writeFileSync(Buffer.from(`${folder}/caf\xe9`, 'latin1'), 'menu')
+    match(JSON.stringify(readBound(folder)), /has a file whose name is not UTF-8: caf/)
   })
 
   it('puts bound keys and env files into Secrets', () => {
