@@ -183,9 +183,10 @@ describe('e2e / guests', function () {
     deepEqual(await containers(), before)
   })
 
-  it('a folder goes with its claim', async () => {
+  it('a folder is kept when its claim goes, until it is purged', async () => {
     equal((await cluster.inside(guest, 'ls', '/var/lib/shoal/volumes')).trim().split('\n').length, 1)
     await cluster.kubectl.ok(['delete', 'pod/keeper', 'pvc/data'])
+    await eventually('the folder to be purged', async () => (await cluster.shoal('volume', 'purge', 'default/data', '--yes')).status === 0, 20_000)
     await eventually('the folder to be removed', async () => await cluster.inside(guest, 'ls', '/var/lib/shoal/volumes') === '', 20_000)
   })
 

@@ -85,7 +85,9 @@ describe('e2e / volumes', function () {
     await kubectl('wait', '--for=jsonpath={.metadata.deletionTimestamp}', 'pod/counter-2', '--timeout=20s')
     await kubectl('delete', 'pod', 'counter-2', '--grace-period=1')
     await eventually('its claim and its volume to go', async () => (await kubectl('get', 'pvc', '-o', 'name')).split('\n').length === 3 && (await kubectl('get', 'pv', '-o', 'name')).split('\n').length === 3, 20_000)
-    equal(existsSync(folder), false)
+    equal(existsSync(folder), true)
+    equal((await cluster.shoal('volume', 'purge', 'default/data-counter-2', '--yes')).status, 0)
+    await eventually('its folder to go', () => !existsSync(folder), 20_000)
     report('by then scaled down, claim, volume and folder gone', startMs)
 
     const refused = await cluster.shoal('volume', 'abandon', 'default/data-counter-0', '--yes')

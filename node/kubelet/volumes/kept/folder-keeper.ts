@@ -125,10 +125,13 @@ export class FolderKeeper {
     if (node === undefined) return
     const deleted = this.#kept.list()
     const isAnyKept = deleted.length > 0 || this.#deps.nodes().some((other) => (folderReportOf(other)?.deleted.length ?? 0) > 0)
+    const earlier = folderReportOf(node)
+    // A daemon that has just started has not opened its journal yet. To say that it has none would end all kept folders.
+    const journalSinceMs = this.#deps.journalSinceMs() ?? earlier?.journalSinceMs
     const text = folderReportText({
-      sizes: this.#sizes.of([...this.#living(), ...deleted.map(({ volume }) => volume)], folderReportOf(node)?.sizes),
+      sizes: this.#sizes.of([...this.#living(), ...deleted.map(({ volume }) => volume)], earlier?.sizes),
       deleted,
-      journalSinceMs: isAnyKept ? this.#deps.journalSinceMs() : undefined,
+      journalSinceMs: isAnyKept ? journalSinceMs : undefined,
     })
     const { annotations, resourceVersion } = node.metadata
     if (text !== annotations?.[folderReportAnnotation]) return this.#patch({ annotations: { [folderReportAnnotation]: text ?? null } })

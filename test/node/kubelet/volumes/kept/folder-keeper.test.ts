@@ -110,6 +110,14 @@ describe('kubelet / volumes / kept / folder keeper', () => {
     await lookUntil('the report is gone', () => folderReportOf(node()) === undefined && isGone('b'))
   })
 
+  it('does not take a journal that is not open yet for none', async () => {
+    const sinceMs = journalSinceMs
+    await deleted('a')
+    journalSinceMs = undefined
+    await deleted('b')
+    equal(folderReportOf(node())?.journalSinceMs, sinceMs)
+  })
+
   it('makes room by the oldest folders, and no more than is needed', async () => {
     for (const name of ['a', 'b', 'c']) await deleted(name, 2 * mebibyte)
     equal(await keeper.makeRoom(false), false)
