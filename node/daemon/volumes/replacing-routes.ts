@@ -14,8 +14,9 @@ import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { copiesLevel } from '../../objects/volumes/copies/settings.ts'
 import { homeOf, isBound } from '../../objects/volumes/matching.ts'
 import { discarding, isSetAside } from '../../objects/volumes/replacing/annotations.ts'
-import type { ClaimReport } from '../../objects/volumes/replacing/reports.ts'
+import type { ClaimReport, MovesReport } from '../../objects/volumes/replacing/reports.ts'
 import { notAsking, requestOf, requestPatch } from '../../objects/volumes/replacing/request.ts'
+import type { Peer } from '../../peer/peer.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { ControlRoutes } from '../control/control-server.ts'
 import { peerState } from '../control/volume-routes.ts'
@@ -25,6 +26,7 @@ import { moveOff, type MovingParts } from './moving-off.ts'
 
 export interface ReplacingParts extends MovingParts {
   readonly clock: Clock
+  readonly peer: Pick<Peer, 'removed'>
   /** This peer's. */
   readonly name: string
 }
@@ -115,7 +117,10 @@ export function replacingRoutes(parts: ReplacingParts): ControlRoutes {
     'POST /volumes/discard': async ({ body }) => discard(parts.client, textsOf(await body())('volume')),
     'POST /volumes/move-off': async ({ body }) => {
       const asked = await body()
-      return moveOff(parts, textsOf(asked)('peer') || parts.name, fieldOf(asked, 'begins') === true)
+      const peer = textsOf(asked)('peer')
+      // A peer that was removed can ask nobody, and one that is told to remove itself refuses that.
+      if (parts.peer.removed() || peer === parts.name) return { moving: [], failed: [] } satisfies MovesReport
+      return moveOff(parts, peer || parts.name, fieldOf(asked, 'begins') === true)
     },
   }
 }

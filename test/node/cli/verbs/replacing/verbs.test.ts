@@ -18,12 +18,14 @@ describe('cli / verbs / replacing', () => {
   let command: TestCommand
   let table: AgreedTable
   let hasLeft: boolean
+  let isRemoved = false
 
   async function begin(workload?: Workload): Promise<void> {
     [world, command, table, hasLeft] = [await World.of(['b', 'c'], workload), new TestCommand(), new AgreedTable(), false]
+    isRemoved = false
     for (const name of ['a', 'b', 'c']) table.member(name, 'peer')
     table.write(putJson(featureLevelKey, 8))
-    const parts = { client: createClient(world.plane.api), clock: world.plane.clock, store: table.store, name: 'a' }
+    const parts = { client: createClient(world.plane.api), clock: world.plane.clock, store: table.store, name: 'a', peer: { removed: () => isRemoved } }
     await command.serve({ ...volumeRoutes(parts), ...replacingRoutes(parts), 'POST /leave': async () => { hasLeft = true } })
   }
 
@@ -75,6 +77,13 @@ describe('cli / verbs / replacing', () => {
     table.write(putJson(featureLevelKey, 7))
     match((await shoal('volume', 'move', claim)).said, /not all peers run a Shoal that can move volumes/)
     equal(world.progress(), undefined)
+  })
+
+  it('a peer that was removed leaves without asking the cluster', async () => {
+    await begin()
+    isRemoved = true
+    world.plane.api.breakAfter(0)
+    deepEqual([(await command.ask('leave')).status, hasLeft], [0, true])
   })
 
   it('leave stays if a volume cannot move, and goes once it has', async () => {
