@@ -30,6 +30,8 @@ export const namespaceRecheckMs = 5_000
 
 /** Old Pods kept after they ended; the oldest beyond are deleted. */
 export const endedPodsKept = 12_500
+/** Evicted Pods kept of one ReplicaSet; the oldest beyond are deleted. One that leaks leaves another every few minutes, for years. */
+export const evictedPodsKept = 20
 
 /** Kinds of objects that namespaces which are being deleted are searched for at the same time. More: deleted sooner, and others' requests wait. */
 export const namespaceKindsAtOnce = 16

@@ -2,7 +2,8 @@
 // of too many that have ended. Pure. Source: Kubernetes concepts, Pod lifecycle (Pod garbage collection).
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
-import { endedPodsKept } from '../limits.ts'
+import { controllerOf } from '../../objects/pods/owners.ts'
+import { endedPodsKept, evictedPodsKept } from '../limits.ts'
 
 /** Why a Pod may be collected, or undefined; `ask`: only when its node is really gone from the API. */
 export function reasonToCollect(pod: Pod, isNodeKnown: (name: string) => boolean): 'unscheduled' | 'ask' | undefined {
@@ -13,10 +14,17 @@ export function reasonToCollect(pod: Pod, isNodeKnown: (name: string) => boolean
   return isNodeKnown(nodeName) ? undefined : 'ask'
 }
 
-/** The ended Pods beyond the number that is kept, oldest first. */
+/** Those beyond the number that is kept, oldest first. */
+function oldestBeyond(pods: readonly Pod[], kept: number): readonly Pod[] {
+  if (pods.length <= kept) return []
+  const created = (pod: Pod): string => `${pod.metadata.creationTimestamp ?? ''} ${pod.metadata.namespace}/${pod.metadata.name}`
+  return pods.toSorted((a, b) => (created(a) < created(b) ? -1 : 1)).slice(0, pods.length - kept)
+}
+
+/** The ended Pods that are too many: of all, and of those that were evicted from one ReplicaSet, which never looks at them again. */
 export function surplusEnded(pods: readonly Pod[]): readonly Pod[] {
   const ended = pods.filter(isPodTerminal)
-  if (ended.length <= endedPodsKept) return []
-  const created = (pod: Pod): string => `${pod.metadata.creationTimestamp ?? ''} ${pod.metadata.namespace}/${pod.metadata.name}`
-  return ended.sort((a, b) => (created(a) < created(b) ? -1 : 1)).slice(0, ended.length - endedPodsKept)
+  const evicted = ended.filter(({ metadata, status }) => status?.reason === 'Evicted' && controllerOf(metadata)?.kind === 'ReplicaSet')
+  const byOwner = Map.groupBy(evicted, ({ metadata }) => controllerOf(metadata)?.uid)
+  return [...new Set([...oldestBeyond(ended, endedPodsKept), ...[...byOwner.values()].flatMap((own) => oldestBeyond(own, evictedPodsKept))])]
 }
