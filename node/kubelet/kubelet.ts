@@ -196,8 +196,9 @@ class NodeKubelet implements Kubelet {
     this.#cgroups = new PodCgroups(deps.runtime, options.rootless ? undefined : options.cgroupParent)
     this.#pressure = new NodePressure({
       ...deps, machine: () => required(this.#machine, 'the machine'), cgroups: this.#cgroups, volumes: this.#volumes, workers: this.#workers,
-      logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), makeRoom: async () => await this.#reclaimer.makeRoom(true) || this.#imageRemoval.makeRoom(),
-      containerUse: async () => (await readContainers(this.#readerDeps())).containers, tell: (...event) => this.#tellNode(...event), onChange: () => this.#agent.hurry(),
+      logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), makeRoom: async (isOwnDisk) => await this.#reclaimer.makeRoom(isOwnDisk) || this.#imageRemoval.makeRoom(),
+      containerUse: async (byProcesses) => (await readContainers({ ...this.#readerDeps(), isRootless: byProcesses })).containers,
+      tell: (...event) => this.#tellNode(...event), onChange: () => this.#agent.hurry(),
     }, options)
     this.#weights = new CpuWeights({ ...deps, pods: () => this.#pods.cache.list().map(allocatedPod), isMade: (uid) => this.#relist.has(uid), set: (group, shares) => timed(deps, 'update', this.#cgroups.weigh(group, shares)) })
     this.#logLinks = new LogLinks({ ...deps, containers: () => this.#relist.containers }, options)
@@ -256,7 +257,7 @@ class NodeKubelet implements Kubelet {
   async stop(): Promise<void> {
     this.#stopped = true
     this.#timer?.cancel()
-    this.#pressure.stop()
+    await this.#pressure.stop()
     await this.#tidy('frozen Pods', () => this.instants.stop())
     await Promise.all([this.#plugins?.stop(), this.#csi.stop(), this.#deviceRegistration.stop(), this.#podResources.stop(), this.#server.stop(), this.#agent.stop(), this.#stats.stop(), this.#node.stop(), this.#pods.stop(), this.#relist.stop(), this.#reclaimer.stop(), this.#weights.stop(), this.#logLinks.stop()])
     await Promise.all([this.#guard.stop(), ...[...this.#workers.values()].map((worker) => worker.stop())])

@@ -209,6 +209,13 @@ export const evictionWaitMs = 60_000
 /** After its end nobody else is evicted for this long: its memory is given back, and what it wrote is removed. */
 export const memorySettleMs = 3_000
 export const diskSettleMs = 30_000
+/**
+ * Room that is kept for the container runtime, in pieces of so many bytes and inodes. While a Pod cannot end for a full disk the first goes
+ * after this wait, by when the Pod has been killed, and each further one after twice as long. Without any, people must make room.
+ */
+export const runtimeReserve = { pieces: 4, bytes: 4 * 1024 * 1024, inodes: 16, firstWaitMs: 4_000 } as const
+/** The containers of an ended Pod that fill the disk are tried to be removed so often; then Pods that run may have to go. */
+export const endedRemovalTries = 3
 /** How often the sizes of local claims are noted while the disk has room. */
 export const claimSizesMs = 3_600_000
 /** The folder of a claim that is younger than this when it is first seen counts as having been empty. */

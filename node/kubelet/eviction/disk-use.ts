@@ -41,9 +41,6 @@ async function countBelow(folders: readonly string[], unit: Measure['unit']): Pr
   return found
 }
 
-/** Bytes below each of these folders; those that do not exist have none. */
-export const folderBytes = (folders: readonly string[]): Promise<ReadonlyMap<string, number>> => countBelow(folders, 'bytes')
-
 /** The number of the file system that a path lies on. */
 export const deviceOf = (path: string): Promise<number | undefined> => stat(path).then(({ dev }) => dev, ifMissing(undefined))
 
@@ -61,7 +58,7 @@ export function layerFolders(mountInfo: string): ReadonlyMap<string, string> {
 
 /** What these Pods occupy and would free. Rejects with runtimeError. */
 export async function measurePods(deps: DiskUseDeps, pods: readonly Pod[], measure: Measure): Promise<readonly DiskUse[]> {
-  const [counted, containers, mountInfo] = await Promise.all([deps.writableLayers(), deps.containers(), readFile('/proc/self/mountinfo', 'utf8')])
+  const [counted, containers, mountInfo] = await Promise.all([deps.writableLayers(measure.unit), deps.containers(), readFile('/proc/self/mountinfo', 'utf8')])
   const layers = layerFolders(mountInfo)
   const containersIn = (pod: Pod): readonly RuntimeContainer[] => containers.filter(({ labels }) => labels[podUidLabel] === identityOf(pod).uid)
   const volumesOf = (pod: Pod): readonly (readonly [name: string, folder: string])[] => (specOf(pod).volumes ?? [])
@@ -74,8 +71,7 @@ export async function measurePods(deps: DiskUseDeps, pods: readonly Pod[], measu
   // The runtime's figure is too old for one that writes fast. It stands in where the layer is not to be seen: of containers that have ended.
   const layerOf = ({ id }: RuntimeContainer): number => {
     const folder = layers.get(id)
-    if (folder !== undefined) return amounts.get(folder) ?? 0
-    return measure.unit === 'bytes' ? counted.get(id) ?? 0 : 0
+    return (folder === undefined ? counted.get(id) : amounts.get(folder)) ?? 0
   }
   const layersOf = (pod: Pod, name: string): number => containersIn(pod).filter((each) => each.name === name).reduce((total, each) => total + layerOf(each), 0)
   return pods.map((pod) => ({

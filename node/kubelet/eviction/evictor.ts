@@ -21,8 +21,8 @@ export interface EvictorDeps {
   readonly running: RunningPods
   /** The signals as they are now. */
   readonly read: () => Promise<readonly Reading[]>
-  /** Frees something without ending a Pod; true if it is worth calling again. */
-  readonly reclaim: () => Promise<boolean>
+  /** Frees something without ending a Pod. Answers whether it has, and if so whether that shows at once or only later. */
+  readonly reclaim: (reading: Reading) => Promise<'nothing' | 'freed' | 'freeing'>
   /** What these Pods have of what is short. */
   readonly measure: (pods: readonly Pod[], reading: Reading) => Promise<readonly Use[]>
   /** A threshold is met, and something is done about it. */
@@ -84,7 +84,7 @@ export class Evictor {
   async #relieve(reading: Reading): Promise<boolean> {
     const { clock, running } = this.#deps
     this.#deps.onAttempt(resourceOf(reading.signal))
-    while (await this.#deps.reclaim()) if (await this.#stillShort(reading) === undefined) return true
+    if (await this.#reclaim(reading)) return true
     const pods = running.list().filter((pod) => isEvictable(pod) && !this.#evicted.has(pod.metadata.uid))
     const uses = pods.length === 0 ? [] : await this.#deps.measure(pods, reading)
     // The kernel may have ended the culprit meanwhile, and the measure would blame another.
@@ -97,6 +97,16 @@ export class Evictor {
     this.#evicted = new Set(running.list().map(({ metadata }) => metadata.uid).filter((uid) => uid === first.pod.metadata.uid || this.#evicted.has(uid)))
     this.#fruitless = undefined
     return true
+  }
+
+  /** True if no Pod need go for now. */
+  async #reclaim(reading: Reading): Promise<boolean> {
+    for (;;) {
+      const outcome = await this.#deps.reclaim(reading)
+      if (outcome === 'nothing') return false
+      if (outcome === 'freeing') this.#settlesAtMs = this.#deps.clock.bootMs() + this.#settleMs
+      if (outcome === 'freeing' || await this.#stillShort(reading) === undefined) return true
+    }
   }
 
   async #stillShort({ signal }: Reading): Promise<Reading | undefined> {

@@ -1,13 +1,13 @@
 // Keeps a machine alive whose Pods leak, fork or fill its disk: looks at the signals, the more often the less is left, holds the conditions
 // of the Node, and has the evictors act. It decides nothing itself.
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterAbout, type Clock, type Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import { lookedUp, type Metrics } from '../../base/metrics.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { GroupFiles } from '../../platform/kernel/headroom.ts'
-import { diskSettleMs, memorySettleMs, pressureChoresMs, pressureLookMostMs } from '../limits.ts'
+import { diskSettleMs, evictionWaitMs, memorySettleMs, pressureChoresMs, pressureLookMostMs } from '../limits.ts'
 import type { Machine } from '../machine.ts'
 import { signalAvailable, signalThreshold } from '../metrics.ts'
 import type { PodCgroups } from '../pod-cgroups.ts'
@@ -23,6 +23,7 @@ import { KernelBounds } from './kernel-bounds.ts'
 import { SignalObserver } from './observer.ts'
 import { pressureRefusal } from './plan.ts'
 import type { Use } from './plan.ts'
+import { RuntimeReserve } from './runtime-reserve.ts'
 import { conditionOf, conditionWords, nextPressures, pressureTypes, resourceOf, untilLookMs } from './signals.ts'
 import type { Pressures, Reading, Resource } from './signals.ts'
 
@@ -30,7 +31,7 @@ export interface NodePressureDeps {
   readonly clock: Clock
   readonly logger: Logger
   readonly metrics: Metrics
-  readonly runtime: Pick<Runtime, 'imageFilesystem' | 'listContainers' | 'writableLayers'>
+  readonly runtime: Pick<Runtime, 'imageFilesystem' | 'listContainers' | 'removeContainer' | 'writableLayers'>
   readonly cgroups: PodCgroups
   readonly volumes: Pick<Volumes, 'podDirectory' | 'ready'>
   /** By the uids of their Pods. */
@@ -38,10 +39,10 @@ export interface NodePressureDeps {
   /** Known from the start on. */
   readonly machine: () => Machine
   readonly logFolder: (pod: Pod) => string
-  /** The working sets of the containers that run. */
-  readonly containerUse: () => Promise<readonly { readonly namespace: string; readonly pod: string; readonly container: string; readonly use: { readonly workingSetBytes: number } }[]>
-  /** Frees room on the disk without ending a Pod; true if it is worth calling again. */
-  readonly makeRoom: () => Promise<boolean>
+  /** The working sets of the containers that run: by their control groups, or summed over their processes. */
+  readonly containerUse: (byProcesses: boolean) => Promise<readonly { readonly namespace: string; readonly pod: string; readonly container: string; readonly use: { readonly workingSetBytes: number } }[]>
+  /** Removes something that is kept for later, if the disk of the data directory is short or else that of images; true if it is worth calling again. */
+  readonly makeRoom: (isOwnDisk: boolean) => Promise<boolean>
   /** Records an event of the Node. */
   readonly tell: (reason: string, message: string, type: 'Normal' | 'Warning') => void
   /** A condition has changed. */
@@ -58,6 +59,7 @@ export class NodePressure {
   readonly #bounds: KernelBounds
   readonly #observer: SignalObserver
   readonly #diskUsers: DiskUsers
+  readonly #reserve: RuntimeReserve
   readonly #ofDisks: Evictor
   readonly #ofKernel: Evictor
   #readings: readonly Reading[] = []
@@ -67,6 +69,7 @@ export class NodePressure {
   /** The parts that are at work. */
   readonly #busy = new Set<string>()
   #choresDueMs = -Infinity
+  #evictedMs = -Infinity
   #timer: Timer | undefined
   /** No Pod was here when the timer was set. */
   #isIdle = true
@@ -78,7 +81,10 @@ export class NodePressure {
     this.#options = options
     const running: RunningPods = {
       list: () => [...workers.values()].map(({ pod }) => pod).filter((pod) => !isPodTerminal(pod)),
-      evict: (pod, eviction) => workers.get(identityOf(pod).uid)?.evict(eviction),
+      evict: (pod, eviction) => {
+        this.#evictedMs = clock.bootMs()
+        workers.get(identityOf(pod).uid)?.evict(eviction)
+      },
     }
     this.#running = running
     this.#files = new GroupFiles(() => deps.machine().cgroups.isUnified)
@@ -91,14 +97,17 @@ export class NodePressure {
     this.#diskUsers = new DiskUsers({
       ...deps, running,
       // Without control groups the runtime does not count at all.
-      writableLayers: () => (options.rootless ? Promise.resolve(new Map()) : runtime.writableLayers()),
+      writableLayers: (unit) => (options.rootless ? Promise.resolve(new Map()) : runtime.writableLayers(unit)),
+      ended: () => [...workers.values()].map(({ pod }) => pod).filter(isPodTerminal),
+      removeContainer: (id) => runtime.removeContainer(id),
       containers: () => runtime.listContainers(),
       podDirectory: (uid) => deps.volumes.podDirectory(uid),
       claimFolders: () => this.#claimFolders(),
     })
+    this.#reserve = new RuntimeReserve(clock, join(options.dataDirectory, 'runtime-reserve'))
     const common = { clock, running, read: () => this.#observer.read(), onAttempt: (resource: Resource) => this.#attempted(resource) }
-    this.#ofDisks = new Evictor({ ...common, reclaim: () => this.#makeRoom(), measure: (pods, reading) => this.#diskUsers.charges(pods, reading) }, diskSettleMs)
-    this.#ofKernel = new Evictor({ ...common, reclaim: () => Promise.resolve(false), measure: (pods, reading) => this.#measure(pods, reading) }, memorySettleMs)
+    this.#ofDisks = new Evictor({ ...common, reclaim: (reading) => this.#makeRoom(reading), measure: (pods, reading) => this.#diskUsers.charges(pods, reading) }, diskSettleMs)
+    this.#ofKernel = new Evictor({ ...common, reclaim: () => Promise.resolve('nothing'), measure: (pods, reading) => this.#measure(pods, reading) }, memorySettleMs)
   }
 
   /** Resolves after the first look. */
@@ -112,9 +121,10 @@ export class NodePressure {
   }
 
   /** A measure that is under way ends by itself. */
-  stop(): void {
+  async stop(): Promise<void> {
     this.#stopped = true
     this.#timer?.cancel()
+    await this.#reserve.settled()
   }
 
   /** The signals at the last look. */
@@ -136,6 +146,7 @@ export class NodePressure {
   readonly bound: PodCgroups['bound'] = async (pod, abilities, how) => {
     await this.#bounds.confine(pod)
     await this.#deps.cgroups.bound(pod, abilities, how)
+    await this.#fillReserve()
     this.hurry()
   }
 
@@ -159,6 +170,7 @@ export class NodePressure {
     // No part waits for another, nor the next look for any: a measure of a disk may take a minute.
     void this.#attempt('memory and processes', () => this.#ofKernel.look(this.#readings.filter((each) => !isOfDisk(each))))
     void this.#attempt('disks', () => this.#ofDisks.look(this.#readings.filter(isOfDisk)))
+    void this.#attempt('room for the runtime', () => this.#reserve.release(this.#ownDisk(), this.#isPodEnding()))
     if (this.#running.list().length > 0) this.#doChores()
     this.#schedule()
   }
@@ -168,29 +180,51 @@ export class NodePressure {
     if (nowMs < this.#choresDueMs) return
     this.#choresDueMs = nowMs + pressureChoresMs
     void this.#attempt('the bounds of all Pods', () => this.#bounds.boundAll())
+    void this.#fillReserve()
     void this.#attempt('the disk of images', () => this.#observer.findImages())
     void this.#attempt('what Pods write', () => this.#diskUsers.enforceLimits())
     void this.#attempt('the sizes of claims', () => this.#diskUsers.noteClaims(this.#readings.filter(isOfDisk)))
   }
 
+  #ownDisk(): readonly Reading[] {
+    return this.#readings.filter(({ folder }) => folder === this.#options.dataDirectory)
+  }
+
+  #fillReserve(): Promise<void> {
+    return this.#attempt('the reserve of the runtime', () => this.#reserve.fill(this.#ownDisk()))
+  }
+
+  /** The containers of one that was evicted are removed after it has ended. */
+  #isPodEnding(): boolean {
+    const isDeleted = [...this.#deps.workers.values()].some(({ pod }) => pod.metadata.deletionTimestamp !== undefined)
+    return isDeleted || this.#deps.clock.bootMs() - this.#evictedMs < 2 * evictionWaitMs
+  }
+
   /** Does a part unless it is still at work. What fails keeps no other part from its turn, and has its own again later. */
-  async #attempt(part: string, act: () => Promise<void>): Promise<void> {
-    if (this.#busy.has(part)) return
+  async #attempt<T>(part: string, act: () => Promise<T>): Promise<T | undefined> {
+    if (this.#busy.has(part)) return undefined
     this.#busy.add(part)
     try {
-      await act()
+      return await act()
     } catch (error) {
       if (!this.#stopped) this.#deps.logger.warn('the kubelet could not look after what its machine has left, and will try again', { part, error })
+      return undefined
     } finally {
       this.#busy.delete(part)
     }
   }
 
   /** On a full disk even removing may fail; then it is all the more time for a Pod to go. */
-  async #makeRoom(): Promise<boolean> {
-    let hasFreed = false
-    await this.#attempt('room without an eviction', async () => { hasFreed = await this.#deps.makeRoom() })
-    return hasFreed
+  async #makeRoom(reading: Reading): Promise<'nothing' | 'freed' | 'freeing'> {
+    const isOwnDisk = reading.folder === this.#options.dataDirectory
+    if (await this.#attempt('room without an eviction', () => this.#deps.makeRoom(isOwnDisk)) === true) return 'freed'
+    const ended = await this.#attempt('what ended Pods hold', () => this.#diskUsers.endedInTheWay(reading)) ?? []
+    for (const pod of ended) {
+      this.#evictedMs = this.#deps.clock.bootMs()
+      this.#deps.logger.info('the disk is nearly full: the containers and logs of an ended Pod are removed', { pod: pod.metadata.name, namespace: pod.metadata.namespace })
+      await this.#attempt('the remains of an ended Pod', () => this.#diskUsers.removeRemains(pod))
+    }
+    return ended.length > 0 ? 'freeing' : 'nothing'
   }
 
   #note(readings: readonly Reading[]): void {
@@ -227,7 +261,9 @@ export class NodePressure {
   /** Memory or processes. The group of a Pod also has what no container has any more, such as the files of an emptyDir in memory. */
   async #measure(pods: readonly Pod[], { signal }: Reading): Promise<readonly Use[]> {
     const isMemory = resourceOf(signal) === 'memory'
-    const readings = isMemory ? await this.#deps.containerUse() : []
+    // Raspberry Pi OS has groups that do not count memory.
+    const byProcesses = this.#options.rootless || !this.#deps.machine().cgroups.controllers.has('memory')
+    const readings = isMemory ? await this.#deps.containerUse(byProcesses) : []
     return Promise.all(pods.map(async (pod): Promise<Use> => {
       const group = await this.#deps.cgroups.groupOf(pod)
       if (!isMemory) return { pod, used: group === undefined ? 0 : this.#files.held(group, 'pids') }
@@ -235,7 +271,7 @@ export class NodePressure {
       const own = readings.filter((each) => each.namespace === namespace && each.pod === name)
       const containers = new Map(own.map(({ container, use }) => [container, use.workingSetBytes]))
       const summed = own.reduce((sum, { use }) => sum + use.workingSetBytes, 0)
-      return { pod, containers, used: group === undefined ? summed : this.#files.workingSet(group) }
+      return { pod, containers, used: group === undefined || byProcesses ? summed : this.#files.workingSet(group) }
     }))
   }
 }

@@ -82,9 +82,6 @@ export interface Reading {
 /** Whether the threshold is met. One of 0 never is. */
 export const isShort = ({ available, threshold }: Reading): boolean => threshold > 0 && available < threshold
 
-/** Whether next to nothing is left. */
-export const isExhausted = ({ available, threshold }: Reading): boolean => available < threshold / 20
-
 /** The least that a Pod must use for its end to help. */
 export const leastUse = ({ signal, threshold }: Reading): number => Math.min(rules[resourceOf(signal)].least, threshold / 4)
 

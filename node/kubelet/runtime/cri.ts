@@ -237,7 +237,7 @@ interface StatsMessage {
   readonly attributes: { readonly id: string } | null
   readonly cpu: { readonly timestamp: number; readonly usageCoreNanoSeconds: { readonly value: number } | null } | null
   readonly memory: { readonly workingSetBytes: { readonly value: number } | null } | null
-  readonly writableLayer: { readonly usedBytes: { readonly value: number } | null } | null
+  readonly writableLayer: { readonly [count in 'usedBytes' | 'inodesUsed']: { readonly value: number } | null } | null
 }
 
 function toCount(message: StatsMessage): readonly ContainerCount[] {
@@ -249,9 +249,10 @@ function toCount(message: StatsMessage): readonly ContainerCount[] {
 function statsCalls(call: Call): Pick<Runtime, 'listContainerStats' | 'writableLayers' | 'containerPid'> {
   return {
     listContainerStats: async () => (await call<{ stats: readonly StatsMessage[] }>('ListContainerStats', {})).stats.flatMap(toCount),
-    writableLayers: async () => {
+    writableLayers: async (unit = 'bytes') => {
+      const count = unit === 'bytes' ? 'usedBytes' : 'inodesUsed'
       const { stats } = await call<{ stats: readonly StatsMessage[] }>('ListContainerStats', {})
-      return new Map(stats.flatMap(({ attributes, writableLayer }) => (attributes === null || writableLayer === null ? [] : [[attributes.id, writableLayer.usedBytes?.value ?? 0]])))
+      return new Map(stats.flatMap(({ attributes, writableLayer }) => (attributes === null || writableLayer === null ? [] : [[attributes.id, writableLayer[count]?.value ?? 0]])))
     },
     containerPid: async (id) => {
       // Only the verbose answer names the process: a text of JSON under `info`, as containerd and CRI-O write it.

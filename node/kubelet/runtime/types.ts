@@ -281,8 +281,8 @@ export interface Runtime {
   reopenLog(id: string): Promise<void>
   /** What running containers have used, by their control groups; a container that has just ended may be missing. */
   listContainerStats(): Promise<readonly ContainerCount[]>
-  /** Bytes that containers have written beside their volumes, by id. Empty where the runtime does not count. */
-  writableLayers(): Promise<ReadonlyMap<string, number>>
+  /** Bytes, or inodes, that containers have written beside their volumes, by id. Empty where the runtime does not count. */
+  writableLayers(unit?: 'bytes' | 'inodes'): Promise<ReadonlyMap<string, number>>
   /** The process that a running container began with, as this machine numbers it; undefined when it does not run. */
   containerPid(id: string): Promise<number | undefined>
   /** Runs a command to its end. After `timeoutMs` it is killed and the call fails. */

@@ -40,6 +40,8 @@ describe('kubelet / eviction / disk users', () => {
     podDirectory: (uid) => join(folder, uid),
     logFolder: (pod) => join(folder, 'logs', pod.metadata.uid ?? ''),
     claimFolders: () => [{ podUid: 'a', claim: 'data', path: join(folder, 'claim') }],
+    ended: () => [],
+    removeContainer: () => Promise.reject(new Error('no Pod has ended')),
     running: { list: () => pods, evict: (pod, { signal, isDisruption }) => gone.push(`${pod.metadata.uid} ${signal} ${isDisruption}`) },
   })
   const disk = (available: number): Reading => ({ signal: 'nodefs.available', capacity: 100 * mebi, available, threshold: mebi, folder })

@@ -10,7 +10,7 @@ class Disk {
   readonly clock = new ManualClock()
   readonly written: Map<string, number>
   readonly evicted: string[] = []
-  /** What can go without an eviction. */
+  /** What can go without an eviction; 0 for what frees its room only later. */
   readonly spare: number[] = []
   available = 50
   measures = 0
@@ -22,7 +22,7 @@ class Disk {
     reclaim: () => {
       const freed = this.spare.shift()
       this.available += freed ?? 0
-      return Promise.resolve(freed !== undefined)
+      return Promise.resolve(freed === undefined ? 'nothing' : freed === 0 ? 'freeing' : 'freed')
     },
     measure: (pods) => {
       this.measures++
@@ -60,6 +60,12 @@ describe('kubelet / eviction / evictor', () => {
     const disk = new Disk({ large: 800 })
     disk.spare.push(30, 30, 30)
     deepEqual([await disk.pass(5), disk.spare], [[], [30]])
+  })
+  it('waits for room that comes late', async () => {
+    const disk = new Disk({ large: 800 })
+    disk.spare.push(0)
+    deepEqual(await disk.pass(30), [])
+    deepEqual(await disk.pass(1), ['large'])
   })
   it('waits for the end of one and for what it had, before it blames another', async () => {
     const disk = new Disk({ other: 100, greedy: 300 })
