@@ -117,3 +117,27 @@ export const noKeysInside = defineError<Record<string, never>>({
   message: () => 'the backup has no keys of a cluster',
   remedy: 'Nothing was changed. Leave out --keys, and make new kubeconfigs; or take a backup that was made with --keys.',
 })
+
+export const volumesTooEarly = defineError<{ level: number; needed: number }>({
+  code: 'SHOAL_VOLUMES_TOO_EARLY',
+  message: ({ level, needed }) => `backups of volumes need feature level ${needed}, and this cluster has ${level}: a machine of it runs an older Shoal`,
+  remedy: 'Upgrade all machines with `shoal upgrade`, and try again.',
+})
+
+export const scheduleChanged = defineError<Record<string, never>>({
+  code: 'SHOAL_SCHEDULE_CHANGED',
+  message: () => 'the schedule was changed while a backup waited for its volumes',
+  remedy: 'Nothing: the next backup follows the new schedule.',
+})
+
+export const keyClosed = defineError<{ secret: string }>({
+  code: 'SHOAL_VOLUME_KEY_CLOSED',
+  message: ({ secret }) => `the key of its copies is the Secret kube-system/${secret}, which does not open here`,
+  remedy: 'Take a backup that was sealed by a passphrase.',
+})
+
+export const dataMissing = defineError<{ claims: number; first: string; reason: string }>({
+  code: 'SHOAL_VOLUME_DATA_MISSING',
+  message: ({ claims, first, reason }) => `the data of ${first}${claims === 1 ? '' : ` and ${claims - 1} more`} is not found: ${reason}`,
+  remedy: 'Nothing was changed. Restore from the folder or bucket that has the folder `volumes` beside the backup, or let such claims begin empty with --without-volumes.',
+})

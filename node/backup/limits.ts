@@ -44,3 +44,5 @@ export const keepDefault = 30
 export const keepMost = 1_000
 /** One that failed is tried again after this time. */
 export const retryMs = 10 * 60_000
+/** Thinning stops when a place has refused to remove so many backups: one that gives none up is not asked for thousands each time. */
+export const refusalsMost = 10

@@ -1,4 +1,5 @@
 // Backups on a schedule: what the cluster is told in a Secret, and when the next one is due. Pure.
+import { isAhead } from '../base/ahead.ts'
 import { badSchedule } from './errors.ts'
 import { everyLeastMs, everyMostMs, keepDefault, keepMost, retryMs } from './limits.ts'
 
@@ -14,19 +15,27 @@ export interface Schedule {
   readonly keep: number
   /** Without one Secrets stay encrypted as they are. */
   readonly passphrase: string | undefined
+  /** With the data of volumes. */
+  readonly withVolumes: boolean
 }
 
 /** How the last backup ended; kept in the agreed state. */
 export interface ScheduleRecord {
   readonly to: string
   readonly every: string
-  /** The newest that succeeded. */
-  readonly savedMs?: number
-  readonly name?: string
-  readonly sizeBytes?: number
+  /** The newest that was made; `begunMs` is before it waited for its volumes. */
+  readonly savedMs?: number | undefined
+  readonly begunMs?: number | undefined
+  readonly name?: string | undefined
+  readonly sizeBytes?: number | undefined
+  /** How many volumes it has, if it was to have any, and which it lacks. */
+  readonly volumes?: number | undefined
+  readonly lacking?: string | undefined
+  /** Why older ones were not removed after it. */
+  readonly unthinned?: string | undefined
   /** The newest attempt, if it failed. */
-  readonly failedMs?: number
-  readonly reason?: string
+  readonly failedMs?: number | undefined
+  readonly reason?: string | undefined
 }
 
 const units: { readonly [unit: string]: number } = { m: 60_000, h: 3_600_000, d: 86_400_000 }
@@ -48,13 +57,25 @@ export function keepIn(text: string | undefined): number {
 
 /** The schedule that a Secret has. Throws SHOAL_BAD_SCHEDULE. */
 export function scheduleIn(fields: { readonly [name: string]: string | undefined }): Schedule {
-  const { to = '', every = '', keep, passphrase } = fields
+  const { to = '', every = '', keep, passphrase, volumes = 'false' } = fields
   if (to === '') throw badSchedule.make({ given: `the Secret ${scheduleSecret.namespace}/${scheduleSecret.name}`, expected: 'a field `to` with a folder or bucket' })
-  return { to, every, everyMs: everyIn(every), keep: keepIn(keep), passphrase }
+  if (volumes !== 'true' && volumes !== 'false') throw badSchedule.make({ given: `volumes: ${volumes}`, expected: 'true or false' })
+  const withVolumes = volumes === 'true'
+  if (withVolumes && passphrase === undefined) throw badSchedule.make({ given: 'volumes: true', expected: 'a field `passphrase` with it, which seals the keys of the volumes' })
+  return { to, every, everyMs: everyIn(every), keep: keepIn(keep), passphrase, withVolumes }
 }
 
-/** When to save the next time; a place that fails is tried again sooner, and another place at once. */
-export function dueMs({ to, everyMs }: Schedule, record: ScheduleRecord | undefined): number {
+/**
+ * When to save the next time; a place that fails is tried again sooner, and another place at once. So is one whose last attempt lies in the
+ * future. A backup that lacks volumes is not repeated early: its likes would push out the whole ones.
+ */
+export function dueMs({ to, everyMs }: Schedule, record: ScheduleRecord | undefined, nowMs: number): number {
   if (record === undefined || record.to !== to) return 0
-  return record.failedMs === undefined ? (record.savedMs ?? 0) + everyMs : record.failedMs + Math.min(retryMs, everyMs)
+  const lastMs = record.failedMs ?? record.begunMs ?? record.savedMs ?? 0
+  if (isAhead(lastMs, nowMs)) return 0
+  return lastMs + (record.failedMs === undefined ? everyMs : Math.min(retryMs, everyMs))
 }
+
+/** The record after an attempt that has failed: it still names the last backup that this place got. */
+export const afterFailure = (of: Pick<ScheduleRecord, 'to' | 'every'>, before: ScheduleRecord | undefined, failedMs: number, reason: string): ScheduleRecord =>
+  ({ ...(before?.to === of.to ? before : {}), ...of, failedMs, reason })

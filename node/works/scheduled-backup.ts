@@ -1,21 +1,30 @@
 // Makes backups on the cluster's schedule, on whichever peer runs the controllers. How each ended is noted in the agreed state. The new one
-// is there before old ones go, so a place that is full or away keeps what it has.
-import { clusterPrefix, backupName } from '../backup/places/names.ts'
-import { keepNewest, openPlace } from '../backup/places/place.ts'
-import { dueMs, type Schedule, type ScheduleRecord, scheduleSecret } from '../backup/schedule.ts'
+// is there, and was read back, before old ones go, so a place that is full or away keeps what it has.
+import { scheduleChanged } from '../backup/errors.ts'
+import { openPlace } from '../backup/places/place.ts'
+import { thinOut } from '../backup/places/thinning.ts'
+import { afterFailure, dueMs, type Schedule, type ScheduleRecord, scheduleSecret } from '../backup/schedule.ts'
+import { longPatienceMs, scheduledTimeoutMs, shortPatienceMs } from '../backup/state/limits.ts'
+import { type Saved, saveObjects, saveWithVolumes } from '../backup/state/saving.ts'
+import { readSchedule, readScheduleRecord, scheduleFields, scheduleRecordKey, scheduleSecretKey } from '../backup/state/scheduled.ts'
+import { tidyPlaceholders, tidyPlaces, tidyRequests } from '../backup/state/tidying.ts'
+import type { Place } from '../backup/places/types.ts'
+import { lacksOf, scheduleAsker } from '../backup/volumes/saving.ts'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
-import type { ControllerFactory } from '../controllers/controller.ts'
-import type { Peer } from '../peer/peer.ts'
-import { putJson } from '../peer/records.ts'
-import type { StateReader } from '../store/types.ts'
-import { readSchedule, readScheduleRecord, scheduleRecordKey } from '../backup/state/scheduled.ts'
-import { takeBackup } from '../backup/state/taking.ts'
-import { backupLookMs, backupRecordCommitMs } from './limits.ts'
+import type { WorkResult } from '../base/work-queue.ts'
+import type { Client } from '../client/client.ts'
+import type { Controller, ControllerDeps, ControllerFactory, KeySink } from '../controllers/controller.ts'
+import { bucketHolder } from '../objects/volumes/copies/names.ts'
 import { revealing } from '../peer/keys/secrets-at-rest.ts'
+import type { Peer } from '../peer/peer.ts'
+import { putJson, unchanged } from '../peer/records.ts'
+import type { StateReader } from '../store/types.ts'
+import { backupLookMs, backupRecordCommitMs, backupTidyMs, lacksNamed } from './limits.ts'
 
-const onlyKey = 'backup'
+const backupKey = 'backup'
+const tidyKey = 'tidy'
 
 export interface ScheduledParts {
   readonly store: StateReader
@@ -24,54 +33,110 @@ export interface ScheduledParts {
   readonly logger: Logger
 }
 
-/** Makes the controller, which has one key: the cluster's schedule. */
-export function scheduledBackup(parts: ScheduledParts): ControllerFactory {
-  const { store, peer, clock, logger } = parts
-  const state = revealing(store, () => peer.keys.dataKey(), () => peer.keys.dataKeys()?.earlier)
-  const note = async (record: ScheduleRecord | undefined): Promise<void> => {
-    const write = record === undefined ? { kind: 'delete' as const, key: scheduleRecordKey } : putJson(scheduleRecordKey, record)
-    await peer.agreed.commit({ conditions: [], writes: [write] }, backupRecordCommitMs)
-  }
-  return ({ events }) => ({
-    name: 'scheduled-backup',
-    watch: (sink) => {
-      sink.add(onlyKey)
-      return () => undefined
-    },
-    reconcile: async () => {
-      const record = readScheduleRecord(store)
-      let of: { readonly to: string; readonly every: string } = { to: '', every: '' }
-      try {
-        const found = readSchedule(state)
-        if (found === undefined) {
-          if (record !== undefined) await note(undefined)
-          return { againAfterMs: backupLookMs }
-        }
-        of = { to: found.schedule.to, every: found.schedule.every }
-        if (clock.wallMs() < dueMs(found.schedule, record)) return { againAfterMs: backupLookMs }
-        await note({ ...of, ...await save(parts, found.schedule, found.access) })
-      } catch (error) {
-        const reason = messageOf(error)
-        // What is wrong with the Secret is said once.
-        if (record?.reason === reason && record.to === of.to && of.to === '') return { againAfterMs: backupLookMs }
-        logger.warn('the backup on schedule failed', { to: of.to, error })
-        events('scheduled-backup').event({ apiVersion: 'v1', kind: 'Secret', ...scheduleSecret }, 'Warning', 'BackupFailed', reason)
-        const { savedMs, name, sizeBytes } = record?.to === of.to ? record : {}
-        await note({ ...of, ...(savedMs === undefined ? {} : { savedMs }), ...(name === undefined ? {} : { name }), ...(sizeBytes === undefined ? {} : { sizeBytes }), failedMs: clock.wallMs(), reason })
-      }
-      return { againAfterMs: backupLookMs }
-    },
-  })
-}
+/** Makes the controller. It has two keys, so that it tidies up while a backup takes its time. */
+export const scheduledBackup = (parts: ScheduledParts): ControllerFactory => (deps) => new ScheduledBackup(parts, deps)
 
-async function save(parts: ScheduledParts, { to, keep, passphrase }: Schedule, access: { readonly [name: string]: string }): Promise<Pick<ScheduleRecord, 'savedMs' | 'name' | 'sizeBytes'>> {
-  const { cluster } = parts.peer.identity.file
-  const place = await openPlace(to, access)
-  const savedMs = parts.clock.wallMs()
-  const name = backupName(cluster, savedMs)
-  const { content } = await takeBackup(parts, passphrase === undefined ? undefined : { passphrase, withKeys: false })
-  const sizeBytes = await place.save(name, content)
-  const gone = await keepNewest(place, clusterPrefix(cluster), keep)
-  parts.logger.info('a backup was made', { to, name, sizeBytes, removed: gone.length })
-  return { savedMs, name, sizeBytes }
+class ScheduledBackup implements Controller {
+  readonly name = 'scheduled-backup'
+  readonly #parts: ScheduledParts & { readonly client: Client }
+  readonly #events: ControllerDeps['events']
+  /** The state with Secrets as people wrote them. */
+  readonly #state: StateReader
+  #tidied: { readonly atMs: number; readonly revision: number | undefined } | undefined
+  #unnamedPlaces: readonly string[] = []
+
+  constructor(parts: ScheduledParts, { client, events }: ControllerDeps) {
+    this.#parts = { ...parts, client }
+    this.#events = events
+    this.#state = revealing(parts.store, () => parts.peer.keys.dataKey(), () => parts.peer.keys.dataKeys()?.earlier)
+  }
+
+  watch(sink: KeySink): () => void {
+    sink.add(backupKey)
+    sink.add(tidyKey)
+    return () => undefined
+  }
+
+  async reconcile(key: string, signal: AbortSignal): Promise<WorkResult> {
+    await (key === tidyKey ? this.#tidy() : this.#look(signal))
+    return { againAfterMs: backupLookMs }
+  }
+
+  /** Of the Secret. */
+  get #revision(): number | undefined {
+    return this.#parts.store.get(scheduleSecretKey)?.revision
+  }
+
+  async #tidy(): Promise<void> {
+    const parts = this.#parts
+    await tidyPlaceholders(parts)
+    const now = { atMs: parts.clock.bootMs(), revision: this.#revision }
+    const isDue = this.#tidied === undefined || now.atMs - this.#tidied.atMs >= backupTidyMs
+    if (!isDue && now.revision === this.#tidied?.revision) return
+    await tidyRequests(parts, scheduleFields(this.#state)?.['volumes'] === 'true')
+    if (isDue) this.#unnamedPlaces = await tidyPlaces(parts, this.#unnamedPlaces)
+    this.#tidied = now
+  }
+
+  async #look(signal: AbortSignal): Promise<void> {
+    const { store, peer, clock, logger } = this.#parts
+    const record = readScheduleRecord(store)
+    const revision = this.#revision
+    // What was made for one schedule must not pass for the first backup of the next.
+    const conditions = [unchanged(store, scheduleSecretKey)]
+    const note = async (next: ScheduleRecord | undefined): Promise<void> => {
+      const write = next === undefined ? { kind: 'delete' as const, key: scheduleRecordKey } : putJson(scheduleRecordKey, next)
+      await peer.agreed.commit({ conditions, writes: [write] }, backupRecordCommitMs)
+    }
+    const check = (): void => {
+      signal.throwIfAborted()
+      if (this.#revision !== revision) throw scheduleChanged.make({})
+    }
+    let of = { to: '', every: '' }
+    try {
+      const found = readSchedule(this.#state)
+      if (found === undefined) return record === undefined ? undefined : await note(undefined)
+      const { schedule, access } = found
+      of = { to: schedule.to, every: schedule.every }
+      const begunMs = clock.wallMs()
+      if (begunMs < dueMs(schedule, record, begunMs)) return
+      const place = await openPlace(schedule.to, access)
+      const saved = await this.#save(schedule, place, record === undefined, check)
+      await note({ ...of, begunMs, ...await this.#finish(schedule, place, saved) })
+    } catch (error) {
+      if (signal.aborted || scheduleChanged.is(error)) return
+      const reason = messageOf(error)
+      // What is wrong with the Secret is said once.
+      if (record?.reason === reason && record.to === of.to && of.to === '') return
+      logger.warn('the backup on schedule failed', { to: of.to, error })
+      this.#warn('BackupFailed', reason)
+      await note(afterFailure(of, record, clock.wallMs(), reason))
+    }
+  }
+
+  /** Somebody waits for the first backup of a schedule; later ones give a machine the time to start again. */
+  #save({ passphrase, withVolumes, everyMs }: Schedule, place: Place, isFirst: boolean, check: () => void): Promise<Saved> {
+    const sealed = passphrase === undefined ? undefined : { passphrase, withKeys: false }
+    if (sealed === undefined || !withVolumes) return saveObjects(this.#parts, place, sealed)
+    const patienceMs = isFirst ? shortPatienceMs : longPatienceMs
+    return saveWithVolumes(this.#parts, place, sealed, { by: scheduleAsker, to: bucketHolder, patienceMs, timeoutMs: Math.min(everyMs, scheduledTimeoutMs), check })
+  }
+
+  /** Thins out, and tells of what is amiss. A place that gives nothing up has the backup all the same. */
+  async #finish({ to, keep }: Schedule, place: Place, { name, savedMs, sizeBytes, volumes, head }: Saved): Promise<Partial<ScheduleRecord>> {
+    const { logger } = this.#parts
+    const lacks = lacksOf(volumes ?? [])
+    const more = lacks.length > lacksNamed ? ` and ${lacks.length - lacksNamed} more` : ''
+    const lacking = lacks.length === 0 ? undefined : `${name} lacks the data of ${lacks.slice(0, lacksNamed).join(', ')}${more}`
+    const unthinned = await thinOut(place, { cluster: head.cluster, count: keep, newest: name }).then(() => undefined, messageOf)
+    if (lacking === undefined) logger.info('a backup was made', { to, name, sizeBytes })
+    else logger.warn('a backup lacks volumes', { to, name, lacks })
+    if (lacking !== undefined) this.#warn('BackupIncomplete', lacking)
+    if (unthinned !== undefined) this.#warn('BackupsNotThinned', unthinned)
+    return { savedMs, name, sizeBytes, volumes: head.volumes?.saved, lacking, unthinned }
+  }
+
+  #warn(reason: string, message: string): void {
+    this.#events('scheduled-backup').event({ apiVersion: 'v1', kind: 'Secret', ...scheduleSecret }, 'Warning', reason, message)
+  }
 }

@@ -8,6 +8,7 @@ const accessKeyId = 'TESTKEY'
 const secretAccessKey = 'test-secret'
 
 const hmac = (key: string | Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest()
+const xmlText = (text: string): string => text.replaceAll(/[&<>']/g, (sign) => `&#${sign.charCodeAt(0)};`)
 const escape = (text: string): string => encodeURIComponent(text).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`)
 
 /** Whether the request is signed by the test's own keys. */
@@ -24,6 +25,12 @@ function isSigned({ headers, method, url }: IncomingMessage): boolean {
   return hmac(key, text).toString('hex') === signature
 }
 
+/** By the process's own time, which a test that sets `Date.now` leaves alone. S3 bears 15 minutes. */
+function isSkewed({ headers }: IncomingMessage): boolean {
+  const signedMs = Date.parse(String(headers['x-amz-date']).replace(/^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)/, '$1-$2-$3:$4:'))
+  return Math.abs(signedMs - new Date().getTime()) > 15 * 60_000
+}
+
 export class BucketServer {
   /** By their keys, in the one bucket that there is: `backups`. */
   readonly objects = new Map<string, Buffer>()
@@ -33,6 +40,8 @@ export class BucketServer {
   busy = 0
   /** Answers every request to write with 507. */
   isFull = false
+  /** Refuses to delete, as for keys that may only add. */
+  keepsAll = false
   readonly #server: Server
 
   constructor() {
@@ -71,6 +80,7 @@ export class BucketServer {
     const refuse = (status: number, code: string): unknown => response.writeHead(status, { 'content-type': 'application/xml' }).end(`<Error><Code>${code}</Code></Error>`)
     const say = (xml: string): unknown => response.writeHead(200, { 'content-type': 'application/xml' }).end(xml)
     if (this.busy > 0) return void (this.busy--, refuse(503, 'SlowDown'))
+    if (isSkewed(request)) return void refuse(403, 'RequestTimeTooSkewed')
     if (!isSigned(request)) return void refuse(403, 'SignatureDoesNotMatch')
     if (bucket !== 'backups') return void refuse(404, 'NoSuchBucket')
     if (write && this.isFull) return void refuse(507, 'InsufficientStorage')
@@ -82,9 +92,12 @@ export class BucketServer {
     }
     if (upload !== null) return void this.#part(request, response, { upload, key, number: Number(url.searchParams.get('partNumber')), body, say })
     if (request.method === 'PUT') this.objects.set(key, body)
+    if (request.method === 'DELETE' && this.keepsAll) return void refuse(403, 'AccessDenied')
     if (request.method === 'DELETE') return void (this.objects.delete(key), response.writeHead(204).end())
     const object = this.objects.get(key)
     if (object === undefined) return void refuse(404, 'NoSuchKey')
+    const [, start, end] = /^bytes=(\d+)-(\d+)$/.exec(request.headers.range ?? '') ?? []
+    if (start !== undefined) return void response.writeHead(206).end(object.subarray(Number(start), Number(end) + 1))
     response.writeHead(200, { etag: '"one"' }).end(request.method === 'GET' ? object : undefined)
   }
 
@@ -98,15 +111,20 @@ export class BucketServer {
     this.uploads.delete(upload)
     if (request.method === 'DELETE') return void response.writeHead(204).end()
     this.objects.set(key, Buffer.concat([...parts].sort(([a], [b]) => a - b).map(([, part]) => part)))
-    say(`<CompleteMultipartUploadResult><Location>x</Location><Bucket>backups</Bucket><Key>${key}</Key><ETag>"all"</ETag></CompleteMultipartUploadResult>`)
+    say(`<CompleteMultipartUploadResult><Location>x</Location><Bucket>backups</Bucket><Key>${xmlText(key)}</Key><ETag>"all"</ETag></CompleteMultipartUploadResult>`)
   }
 
   /** Two at a time, so that clients have to ask again. */
   #list(query: URLSearchParams): string {
-    const keys = [...this.objects.keys()].filter((key) => key.startsWith(query.get('prefix') ?? '') && key > (query.get('continuation-token') ?? '')).sort()
+    const prefix = query.get('prefix') ?? ''
+    const folderOf = (key: string): string => (query.has('delimiter') && key.includes('/', prefix.length) ? key.slice(0, key.indexOf('/', prefix.length) + 1) : key)
+    const all = new Set([...this.objects.keys()].filter((key) => key.startsWith(prefix)).map(folderOf))
+    const keys = [...all].filter((key) => key > (query.get('continuation-token') ?? '')).sort()
     const shown = keys.slice(0, 2)
-    const contents = shown.map((key) => `<Contents><Key>${key}</Key><LastModified>2026-01-02T03:04:05.000Z</LastModified><ETag>"one"</ETag><Size>${this.objects.get(key)?.length}</Size></Contents>`)
-    const more = keys.length > shown.length ? `<IsTruncated>true</IsTruncated><NextContinuationToken>${shown.at(-1)}</NextContinuationToken>` : '<IsTruncated>false</IsTruncated>'
+    const contents = shown.map((key) => (key.endsWith('/')
+      ? `<CommonPrefixes><Prefix>${xmlText(key)}</Prefix></CommonPrefixes>`
+      : `<Contents><Key>${xmlText(key)}</Key><LastModified>2026-01-02T03:04:05.000Z</LastModified><Size>${this.objects.get(key)?.length}</Size></Contents>`))
+    const more = keys.length > shown.length ? `<IsTruncated>true</IsTruncated><NextContinuationToken>${xmlText(shown.at(-1) ?? '')}</NextContinuationToken>` : '<IsTruncated>false</IsTruncated>'
     return `<ListBucketResult><Name>backups</Name><KeyCount>${shown.length}</KeyCount>${more}${contents.join('')}</ListBucketResult>`
   }
 }

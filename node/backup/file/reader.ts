@@ -3,12 +3,16 @@
 // until somebody wants one: the collector of garbage would go through 100,000 objects again and again, and everybody would wait for it.
 import { promisify } from 'node:util'
 import { zstdDecompress } from 'node:zlib'
+import { numberIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
+import { isRepositoryName } from '../../objects/volumes/copies/names.ts'
+import { snapshotIn } from '../../objects/volumes/copies/record.ts'
+import { unlessEmpty } from '../../objects/volumes/copies/stored.ts'
 import { backupDamaged, backupSealed, backupTooLarge, backupTooNew, notABackup, wrongPassphrase } from '../errors.ts'
 import { frameMostBytes, restoreMostBytes } from '../limits.ts'
 import { keyOf, openFrame, readingsOf } from './sealing.ts'
-import { type Backup, type BackupHead, type BackupKeys, formatVersion, type ReadEntry, type Seal, signature } from './types.ts'
+import { type Backup, type BackupHead, type BackupKeys, type BackupVolume, firstVersion, formatVersion, type ReadEntry, type Seal, signature } from './types.ts'
 import { markBytes, skippableMagic } from './writer.ts'
 
 const expand = promisify(zstdDecompress)
@@ -84,14 +88,15 @@ async function readHead(from: Taker): Promise<{ readonly head: BackupHead; reado
   if (!start.toString('latin1').startsWith(signature)) throw notABackup.make({ reason: start.length === 0 ? 'the file is empty' : `it does not begin with "${signature.trim()}"` })
   const version = Number(start.toString('latin1', signature.length, Math.max(first, 0)))
   if (Number.isInteger(version) && version > formatVersion) throw backupTooNew.make({ version, known: formatVersion })
-  if (first < 0 || second < 0 || version !== formatVersion) throw backupDamaged.make({ found: 'its first lines are not whole' })
+  if (first < 0 || second < 0 || !(Number.isInteger(version) && version >= firstVersion)) throw backupDamaged.make({ found: 'its first lines are not whole' })
   const head = parsed(start.toString('utf8', first + 1, second))
-  const { cluster, revision, objects, made, newest, seal } = head
+  const { cluster, revision, objects, made, newest, seal, volumes } = head
   if (typeof cluster !== 'string' || typeof revision !== 'number' || typeof objects !== 'number' || typeof made !== 'string' || typeof newest !== 'string') throw backupDamaged.make({ found: 'it does not say of what it is' })
   from.giveBack(start.subarray(second + 1))
   const isSealed = isObject(seal) && typeof seal['salt'] === 'string' && typeof seal['cost'] === 'number'
   const sealing = isSealed ? { seal: { salt: String(seal['salt']), cost: Number(seal['cost']) } } : {}
-  return { head: { cluster, revision, objects, made, newest, ...sealing }, bytes: start.subarray(0, second + 1) }
+  const counts = isObject(volumes) ? { volumes: { saved: numberIn(volumes, 'saved') ?? 0, lacking: numberIn(volumes, 'lacking') ?? 0 } } : {}
+  return { head: { cluster, revision, objects, made, newest, ...sealing, ...counts }, bytes: start.subarray(0, second + 1) }
 }
 
 /** The frames, each with whether it is the last. */
@@ -142,6 +147,7 @@ export async function readBackup(content: AsyncIterable<Uint8Array>, passphrase:
   if (head.seal !== undefined && passphrase === undefined) throw backupSealed.make({})
   let key: Buffer | undefined
   const entries: ReadEntry[] = []
+  const volumes: BackupVolume[] = []
   let keys: BackupKeys | undefined
   let number = 0
   let isWhole = false
@@ -154,9 +160,10 @@ export async function readBackup(content: AsyncIterable<Uint8Array>, passphrase:
     const kept: { readonly line: string; readonly about: Pick<ReadEntry, 'key' | 'revision'> }[] = []
     for (const line of await linesOf(packed)) {
       if (isWhole) throw backupDamaged.make({ found: 'it goes on after its end' })
-      const { end, keys: found, ...entry } = parsed(line)
+      const { end, keys: found, volume, ...entry } = parsed(line)
       if (isObject(end)) isWhole = end['objects'] === count
       else if (found !== undefined) keys = keysIn(found)
+      else if (volume !== undefined) volumes.push(volumeIn(volume))
       else {
         count++
         const about = checked(entry)
@@ -174,7 +181,7 @@ export async function readBackup(content: AsyncIterable<Uint8Array>, passphrase:
     await rest?.()
   }
   if (!isWhole) throw cutOff()
-  return { head, entries, keys }
+  return { head, entries, keys, volumes }
 }
 
 async function linesOf(packed: Buffer): Promise<readonly string[]> {
@@ -200,6 +207,17 @@ function checked({ key, revision, object, encrypted }: JsonObject): Pick<ReadEnt
   if (typeof key !== 'string' || typeof revision !== 'number') throw backupDamaged.make({ found: 'an object in it has no key' })
   if (!isObject(object) && typeof encrypted !== 'string') throw backupDamaged.make({ found: `${key} is empty` })
   return { key, revision }
+}
+
+function volumeIn(value: Json): BackupVolume {
+  const claim = stringIn(value, 'claim')
+  const lack = unlessEmpty(stringIn(value, 'lack'))
+  const written = isObject(value) ? value['copy'] : undefined
+  if (written === undefined && lack !== undefined) return { claim, lack }
+  const repository = stringIn(written, 'repository')
+  const [snapshot] = snapshotIn(written ?? null)
+  if (snapshot === undefined || !isRepositoryName(repository)) throw backupDamaged.make({ found: `it names no copy of the volume of ${claim}` })
+  return { claim, copy: { ...snapshot, repository }, lack }
 }
 
 function keysIn(value: Json): BackupKeys {

@@ -1,8 +1,10 @@
 // What a backup of a cluster consists of: a head that anybody can read, and entries. docs/internals/backup.md describes the file.
 import type { JsonObject } from '../../objects/json.ts'
+import type { Copy } from '../../objects/volumes/copies/copies.ts'
 
-/** The format that this version writes. It reads every earlier one. */
-export const formatVersion = 1
+/** The newest format; this version reads every earlier one. A backup without volumes is written in the first, which all releases read. */
+export const formatVersion = 2
+export const firstVersion = 1
 
 /** The first line, up to the version. */
 export const signature = 'shoal-backup '
@@ -23,6 +25,18 @@ export interface BackupHead {
   /** When the newest thing in it was written: long before, if the peer had no majority in reach. */
   readonly newest: string
   readonly seal?: Seal
+  /** Of a backup with volumes: how many it has, and how many it lacks. */
+  readonly volumes?: { readonly saved: number; readonly lacking: number }
+}
+
+/** The data of a claim. It lies beside the file, in a repository of restic. */
+export interface BackupVolume {
+  /** `namespace/name`. */
+  readonly claim: string
+  /** With `lack` it is an earlier one, if there was any. */
+  readonly copy?: Omit<Copy, 'holder'> | undefined
+  /** Why no copy was made for this backup. */
+  readonly lack?: string | undefined
 }
 
 /** An object, by its key in the state. */
@@ -55,4 +69,5 @@ export interface Backup {
   readonly head: BackupHead
   readonly entries: readonly ReadEntry[]
   readonly keys: BackupKeys | undefined
+  readonly volumes: readonly BackupVolume[]
 }

@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { constants, zstdCompress } from 'node:zlib'
 import { frameBytes } from '../limits.ts'
 import { keyOf, newSeal, sealFrame } from './sealing.ts'
-import { type BackupEntry, type BackupHead, type BackupKeys, formatVersion, signature } from './types.ts'
+import { type BackupEntry, type BackupHead, type BackupKeys, type BackupVolume, firstVersion, formatVersion, signature } from './types.ts'
 
 const compress = promisify(zstdCompress)
 const options = { params: { [constants.ZSTD_c_checksumFlag]: 1 } }
@@ -26,16 +26,19 @@ function markOf(lengthBytes: number): Buffer {
 export interface Sealing {
   readonly passphrase: string
   readonly keys?: BackupKeys | undefined
+  /** Those that the head counts. Their keys are Secrets, and so a backup with volumes is always sealed. */
+  readonly volumes?: readonly BackupVolume[] | undefined
 }
 
 /** The file's bytes. Throws SHOAL_BAD_PASSPHRASE before the first. `rest` is awaited between frames. */
 export async function* writeBackup(about: Omit<BackupHead, 'seal'>, entries: Iterable<BackupEntry>, sealing?: Sealing, rest?: () => Promise<void>): AsyncGenerator<Uint8Array> {
   const seal = sealing === undefined ? undefined : newSeal(sealing.passphrase)
-  const head = Buffer.from(`${signature}${formatVersion}\n${JSON.stringify({ ...about, ...(seal === undefined ? {} : { seal }) })}\n`)
+  const version = about.volumes === undefined ? firstVersion : formatVersion
+  const head = Buffer.from(`${signature}${version}\n${JSON.stringify({ ...about, ...(seal === undefined ? {} : { seal }) })}\n`)
   const key = seal === undefined || sealing === undefined ? undefined : await keyOf(seal, sealing.passphrase)
   yield head
   let number = 0
-  for (const { lines, isLast } of frames(entries, sealing?.keys)) {
+  for (const { lines, isLast } of frames(entries, sealing)) {
     const packed = await compress(lines, options)
     const frame = key === undefined ? packed : sealFrame(key, head, number, isLast, packed)
     number++
@@ -82,10 +85,12 @@ class Lines {
 }
 
 /** Lines in runs of about a frame's size, each valid until the next is asked for. The last line counts the entries, so that a file that was cut off shows. */
-function* frames(entries: Iterable<BackupEntry>, keys: BackupKeys | undefined): Generator<{ readonly lines: Buffer; readonly isLast: boolean }> {
+function* frames(entries: Iterable<BackupEntry>, sealing: Sealing | undefined): Generator<{ readonly lines: Buffer; readonly isLast: boolean }> {
   const lines = new Lines()
   let count = 0
+  const { keys, volumes = [] } = sealing ?? {}
   if (keys !== undefined) lines.text(line({ keys }))
+  for (const volume of volumes) lines.text(line({ volume }))
   for (const entry of entries) {
     count++
     addEntry(lines, entry)

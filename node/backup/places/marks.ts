@@ -32,3 +32,13 @@ export async function saveMark(place: Place, mark: Mark): Promise<void> {
 
 /** The snapshot goes with the next thinning, unless something else keeps it. */
 export const removeMark = (place: Place, mark: Mark): Promise<void> => place.remove(nameOf(mark))
+
+/** The snapshots that a repository of the place has, with their whole ids. */
+export async function snapshotsAt(place: Place, repository: string): Promise<readonly { readonly id: string; readonly savedMs: number }[]> {
+  const folder = `${repositoriesFolder}/${repository}/snapshots/`
+  return (await place.list(folder)).map(({ name, savedMs }) => ({ id: name.slice(folder.length), savedMs }))
+}
+
+/** Whether the place has this snapshot. */
+export const hasSnapshot = async (place: Place, copy: { readonly repository: string; readonly id: string }): Promise<boolean> =>
+  (await snapshotsAt(place, copy.repository)).some(({ id }) => id.startsWith(copy.id))

@@ -1,4 +1,6 @@
 // What files of backups are called: by their cluster and time, so that several clusters may share a place. Pure.
+import { isAhead } from '../../base/ahead.ts'
+import type { Kept } from './types.ts'
 
 /** In front of all names. */
 export const backupPrefix = 'shoal-'
@@ -14,8 +16,21 @@ export const isBackupName = (text: string): boolean => text.endsWith('.backup')
 
 const timeIn = (name: string): string => /\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ(?=\.backup$)/.exec(name)?.[0] ?? ''
 
-/** The newest backup among these names; undefined if there is none. `clusters`: how many have some here. */
-export function newestOf(names: readonly string[]): { readonly name: string | undefined; readonly clusters: number } {
-  const found = names.filter((name) => timeIn(name) !== '').sort((a, b) => (timeIn(a) < timeIn(b) ? -1 : 1))
+/** When a backup was made, by its name; undefined for a file that Shoal has not named. */
+export function madeMs(name: string): number | undefined {
+  const ms = Date.parse(timeIn(name).replace(/-(\d\d)-(\d\dZ)$/, ':$1:$2'))
+  return Number.isNaN(ms) ? undefined : ms
+}
+
+/**
+ * The newest backup among these files; undefined if there is none. `clusters`: how many have some here. Of one that is named after a time
+ * to come, one of two clocks was wrong, and the place says which.
+ */
+export function newestOf(files: readonly Kept[], nowMs: number): { readonly name: string | undefined; readonly clusters: number } {
+  const orderMs = ({ name, savedMs }: Kept): number => {
+    const ms = madeMs(name) ?? 0
+    return isAhead(ms, nowMs) ? Math.min(ms, savedMs) : ms
+  }
+  const found = files.filter(({ name }) => timeIn(name) !== '').sort((a, b) => orderMs(a) - orderMs(b)).map(({ name }) => name)
   return { name: found.at(-1), clusters: new Set(found.map((name) => name.slice(0, name.indexOf(timeIn(name))))).size }
 }

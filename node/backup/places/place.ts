@@ -1,4 +1,4 @@
-// Finds the place that people name for their backups, and keeps it from filling up. What a place does is in types.ts.
+// Finds the place that people name for their backups. What a place does is in types.ts.
 import { isAbsolute } from 'node:path'
 import { badPlace } from '../errors.ts'
 import { bucketAccess, type Environment } from './access.ts'
@@ -23,12 +23,4 @@ export async function openPlace(address: string, environment: Environment): Prom
   if (isBucket(address)) return new BucketPlace(address, await bucketAccess(address, environment))
   if (!isAbsolute(address)) throw badPlace.make({ address, expected: 'the whole path of a folder, or s3://BUCKET/PREFIX' })
   return new FolderPlace(address)
-}
-
-/** Removes the oldest of the files whose names begin so, by their names, until `count` are left; answers which. */
-export async function keepNewest(place: Place, prefix: string, count: number): Promise<readonly string[]> {
-  const names = (await place.list(prefix)).map(({ name }) => name)
-  const old = names.slice(0, Math.max(0, names.length - count))
-  for (const name of old) await place.remove(name)
-  return old
 }

@@ -22,7 +22,7 @@ export interface Kinship {
 /** Networks and namespaces first, and last what judges or starts others. */
 const early = [
   'networking.k8s.io/servicecidrs', 'core/namespaces', 'apiextensions.k8s.io/customresourcedefinitions',
-  'core/persistentvolumeclaims', 'core/persistentvolumes', 'core/secrets', 'core/configmaps', 'core/serviceaccounts',
+  'core/secrets', 'core/persistentvolumeclaims', 'core/persistentvolumes', 'core/configmaps', 'core/serviceaccounts',
 ]
 const late = [
   'core/pods', 'core/resourcequotas', 'apiregistration.k8s.io/apiservices', 'admissionregistration.k8s.io/mutatingadmissionpolicybindings',

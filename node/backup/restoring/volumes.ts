@@ -1,12 +1,20 @@
 // Claims and their volumes come back together, in one transaction: a volume without its claim would be deleted with its data. A claim whose
-// data cannot be there any more begins empty. Pure.
+// volume cannot be there any more gets a new one that is filled from its copy, and begins empty only without one. Pure.
 import { mapField, stringIn, valueIn, withFields } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { returnClaim } from '../../objects/returning/volumes.ts'
-import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
+import type { PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
+import { selectedNode } from '../../objects/volumes/annotations.ts'
+import { assignmentAnnotation } from '../../objects/volumes/copies/assignment.ts'
+import { type Copy, fillingFrom, isToBeFilled } from '../../objects/volumes/copies/copies.ts'
+import { recordAnnotation } from '../../objects/volumes/copies/record.ts'
+import { requestAnnotation, requestsOf } from '../../objects/volumes/copies/requests.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
-import type { Outcome, Put } from './types.ts'
+import { awaitedBy, fillIfMissing, isPlaceholder, placeholderFor, restoringFrom } from '../../objects/volumes/restoring.ts'
+import { copiedAt } from '../../objects/volumes/snapshots.ts'
+import type { Data } from './data.ts'
+import type { Outcome } from './types.ts'
 
 export interface VolumeView {
   /** The backup was made by the cluster that it is restored into. */
@@ -15,17 +23,37 @@ export interface VolumeView {
   readonly hasNode: (name: string) => boolean
   /** A volume by its name: its key, what it was, and what it is now. */
   readonly volume: (name: string) => { readonly key: string; readonly before: JsonObject | undefined; readonly now: JsonObject | undefined }
+  /** What was found of the data of the claim under this key. */
+  readonly data?: ((key: string) => Data | undefined) | undefined
+  /** Digits that tell this restore from earlier ones. */
+  readonly attempt?: string | undefined
 }
 
-/** Only its home can have the data of a volume that lies on one machine. */
-function homeOfVolume(volume: JsonObject): string | undefined {
-  const typed: PersistentVolume = JSON.parse(JSON.stringify(volume))
-  return homeOf(typed)
+/** An object of a backup as its kind. */
+export const typed = <T>(object: JsonObject): T => JSON.parse(JSON.stringify(object))
+const untyped = (object: PersistentVolume): JsonObject => JSON.parse(JSON.stringify(object))
+
+const annotated = (object: JsonObject, changes: JsonObject): JsonObject =>
+  mapField(object, 'metadata', (metadata) => mapField(metadata, 'annotations', (annotations) => withFields(annotations, changes)))
+
+/** Without its copies: the cluster of the backup may still run, and two clusters must never write to one repository. */
+function forOtherCluster(volume: JsonObject): JsonObject {
+  const names = [assignmentAnnotation, recordAnnotation, ...requestsOf(typed(volume)).map(({ by }) => requestAnnotation(by))]
+  const had = names.filter((name) => valueIn(volume, 'metadata', 'annotations', name) !== undefined)
+  return had.length === 0 ? volume : annotated(volume, Object.fromEntries(had.map((name) => [name, undefined])))
+}
+
+/** A volume as it comes back to its machine, which may have kept its disk or not: a folder that is there is never filled. */
+function returned(before: JsonObject, { isSameCluster }: VolumeView, copy?: Copy): JsonObject {
+  const volume = isSameCluster ? before : forOtherCluster(before)
+  const filled = copy === undefined ? volume : annotated(volume, { ...fillingFrom([copy]), [copiedAt]: undefined })
+  return isToBeFilled(typed(filled)) ? annotated(filled, { [fillIfMissing]: '' }) : filled
 }
 
 /** Why a volume that is not there now cannot have its data; undefined if it can. */
 function lostBy(volume: JsonObject, { isSameCluster, hasNode }: VolumeView): string | undefined {
-  const home = homeOfVolume(volume)
+  // Only its home can have the data of a volume that lies on one machine.
+  const home = homeOf(typed(volume))
   if (home !== undefined && !hasNode(home)) return `its data was on ${home}, which is not in this cluster`
   return isSameCluster && stringIn(volume, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete' ? 'its data was deleted with its volume' : undefined
 }
@@ -38,22 +66,49 @@ function claimedBy(volume: JsonObject, claim: JsonObject): JsonObject {
 /** A claim that is not there now. */
 export function planClaim(key: string, claim: JsonObject, view: VolumeView): Outcome {
   const name = stringIn(claim, 'spec', 'volumeName')
-  const put = (object: JsonObject, ...more: readonly Put[]): readonly Put[] => [{ key, object }, ...more]
-  if (name === '') return { kind: 'make', puts: put(claim) }
+  const data = view.data?.(key)
+  if (name === '' && awaitedBy(typed(claim)) === undefined) return { kind: 'make', puts: [{ key, object: claim }] }
   const { key: volumeKey, before, now } = view.volume(name)
   const lost = now === undefined && before !== undefined ? lostBy(before, view) : undefined
-  const volume = now ?? (lost === undefined ? before : undefined)
-  const { claim: emptied, isEmpty } = returnClaim(claim, volume)
-  if (isEmpty || volume === undefined) {
-    return { kind: 'make', puts: put(withFields(emptied, { status: { phase: 'Pending' } })), note: `begins empty: ${lost ?? 'its volume is gone'}` }
+  const copy = data !== undefined && 'copy' in data ? data.copy : undefined
+  const volume = now ?? (lost === undefined && before !== undefined ? returned(before, view, copy) : undefined)
+  const { claim: emptied, isEmpty } = returnClaim(annotated(claim, { [restoringFrom]: undefined }), volume)
+  if (!isEmpty && volume !== undefined) {
+    // With the uid that it had, the claim is bound as it was.
+    const puts = [{ key, object: claim }, { key: volumeKey, object: claimedBy(volume, claim) }]
+    if (now !== undefined || data === undefined) return { kind: 'make', puts }
+    const home = homeOf(typed(volume))
+    if ('missing' in data) return { kind: 'make', puts, data: 'missing', note: `has only what ${home} has kept of it: ${data.missing}` }
+    return { kind: 'make', puts, data: 'found', note: `is filled only if ${home} has not kept its data` }
   }
-  // With the uid that it had, the claim is bound as it was.
-  return { kind: 'make', puts: put(claim, { key: volumeKey, object: claimedBy(volume, claim) }) }
+  const pending = withFields(emptied, { status: { phase: 'Pending' } })
+  if (data !== undefined && 'copy' in data) return planFilled(key, pending, { ...data, before }, view)
+  const puts = [{ key, object: pending }]
+  if (data !== undefined) return { kind: 'make', puts, data: 'missing', note: `begins empty: ${data.missing}` }
+  return { kind: 'make', puts, note: `begins empty: ${lost ?? 'its volume is gone'}` }
+}
+
+interface Filling {
+  readonly copy: Copy
+  readonly node?: string | undefined
+  /** The volume that the claim had. */
+  readonly before: JsonObject | undefined
+}
+
+/** The claim waits with a placeholder. A snapshot that it once began with has no say any more. */
+function planFilled(key: string, claim: JsonObject, { copy, node, before }: Filling, view: VolumeView): Outcome {
+  const policy = before === undefined ? undefined : stringIn(before, 'spec', 'persistentVolumeReclaimPolicy')
+  const placeholder = placeholderFor(typed<PersistentVolumeClaim>(claim), copy, view.attempt ?? '0', policy)
+  const name = placeholder.metadata.name ?? ''
+  const waiting = mapField(annotated(claim, { [restoringFrom]: name, [selectedNode]: node }), 'spec', (spec) => withFields(spec, { dataSource: undefined, dataSourceRef: undefined }))
+  const stamped = mapField(untyped(placeholder), 'metadata', (metadata) => withFields(metadata, { uid: `${metadataOf(claim).uid}-${view.attempt}`, creationTimestamp: metadataOf(claim).creationTimestamp }))
+  return { kind: 'make', puts: [{ key, object: waiting }, { key: view.volume(name).key, object: stamped }], data: 'found' }
 }
 
 /** A volume that is not there now, and did not come with its claim. */
 export function planVolume(key: string, volume: JsonObject, view: VolumeView): Outcome {
   const isClaimed = valueIn(volume, 'spec', 'claimRef') !== undefined
   const isKept = stringIn(volume, 'spec', 'persistentVolumeReclaimPolicy') !== 'Delete'
-  return lostBy(volume, view) !== undefined || (isClaimed && !isKept) ? { kind: 'keep' } : { kind: 'make', puts: [{ key, object: volume }] }
+  const staysAway = isPlaceholder(typed(volume)) || lostBy(volume, view) !== undefined || (isClaimed && !isKept)
+  return staysAway ? { kind: 'keep' } : { kind: 'make', puts: [{ key, object: returned(volume, view) }] }
 }

@@ -22,3 +22,12 @@ export const restoreAttempts = 5
 export const restorePauseMs = 200
 /** So many objects are listed one by one; the others are only counted. */
 export const restoreLinesMost = 1_000
+
+/** How often a backup looks whether the copies of its volumes are there. */
+export const volumesLookMs = 500
+/** So long it waits for a volume that is held up, and then lacks it: while people wait, and on a schedule, where a reboot should do no harm. */
+export const shortPatienceMs = 10_000
+export const longPatienceMs = 10 * 60_000
+/** So long it waits for copies that are under way: on a schedule, unless the next backup is due before, and for a single one. */
+export const scheduledTimeoutMs = 6 * 3_600_000
+export const singleTimeoutMs = 23 * 3_600_000

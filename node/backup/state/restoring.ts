@@ -12,7 +12,7 @@ import { type Place, placeOf, staysAway } from '../restoring/staying.ts'
 import type { Outcome } from '../restoring/types.ts'
 import { type Clock, delay } from '../../base/clock.ts'
 import type { ObjectRanges } from '../../base/cluster-network.ts'
-import type { RestoreReport } from '../../base/control.ts'
+import type { RestoredVolume, RestoreReport } from '../../base/control.ts'
 import { messageOf } from '../../base/errors.ts'
 import { Pace } from '../../base/pace.ts'
 import type { Client } from '../../client/client.ts'
@@ -26,9 +26,14 @@ import type { Peer } from '../../peer/peer.ts'
 import { allocationExhausted } from '../../resources/errors.ts'
 import { authorWrite } from '../../store/journal/author.ts'
 import type { StateReader } from '../../store/types.ts'
-import { badSelector, noKeysInside, restoreBrokeOff, secretsClosed } from '../errors.ts'
+import { badSelector, dataMissing, noKeysInside, restoreBrokeOff, secretsClosed } from '../errors.ts'
 import { restoreAttempts, restoreCommitMs, restoreLinesMost, restorePace, restorePauseMs, restorePortion, restoreWriteBytes, restoreWritePace, restoreWrites } from './limits.ts'
 import { concealing, openSealed, revealing } from '../../peer/keys/secrets-at-rest.ts'
+import type { ListSnapshots } from './finding-data.ts'
+import { nodesPrefix, volumesPrefix } from './objects.ts'
+import type { PlaceFields } from './place-secrets.ts'
+import { isForData, RestoredData } from './restoring-data.ts'
+import { checkVolumesLevel } from './saving.ts'
 import { namespaceKey, type Prepared, prepare } from './writes.ts'
 
 export interface RestoringParts {
@@ -36,6 +41,9 @@ export interface RestoringParts {
   readonly peer: Pick<Peer, 'identity' | 'keys' | 'agreed'>
   readonly client: Client
   readonly clock: Clock
+  /** This peer's. */
+  readonly name: string
+  readonly listSnapshots: ListSnapshots
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
 }
@@ -54,13 +62,19 @@ export interface RestoreWish {
   readonly withoutSecrets: boolean
   /** The cluster goes on to sign by the keys in the file. */
   readonly takesKeys: boolean
+  /** The folder or bucket that the file is from, which has the data of its volumes. */
+  readonly source?: PlaceFields | undefined
+  /** No file was named: copies that claims have kept there since the backup are taken, too. */
+  readonly wantsNewest?: boolean | undefined
+  /** Claims whose data is not found begin empty; otherwise nothing is done if there are such. */
+  readonly withoutVolumes?: boolean | undefined
 }
 
-/** Restores a file. Throws the errors of `readBackup`, SHOAL_SECRETS_CLOSED, SHOAL_BAD_SELECTOR, and SHOAL_RESTORE_BROKE_OFF. */
+/** Restores a file. Throws the errors of `readBackup`, SHOAL_SECRETS_CLOSED, SHOAL_BAD_SELECTOR, SHOAL_VOLUME_DATA_MISSING, and SHOAL_RESTORE_BROKE_OFF. */
 export async function restoreBackup(parts: RestoringParts, content: AsyncIterable<Uint8Array>, wish: RestoreWish): Promise<RestoreReport> {
   const selector = selectorIn(wish)
   const pace = new Pace(parts.clock, restorePace)
-  const backup = await readBackup(content, wish.passphrase, { keeps: (key) => mayNeed(placeOf(key), wish), rest: () => pace.rest() })
+  const backup = await readBackup(content, wish.passphrase, { keeps: (key) => isForData(key) || mayNeed(placeOf(key), wish), rest: () => pace.rest() })
   if (wish.takesKeys && backup.keys === undefined) throw noKeysInside.make({})
   const report = await new Restorer(parts, backup, wish, selector, pace).run()
   if (!wish.takesKeys || backup.keys === undefined || wish.isTrial || report.asks) return report
@@ -87,8 +101,6 @@ interface Planned {
 }
 
 const podResource = 'core/pods'
-const volumePrefix = '/registry/core/persistentvolumes/'
-const nodePrefix = '/registry/core/nodes/'
 const uidOf = (object: JsonObject): string => stringIn(object, 'metadata', 'uid')
 
 /** A candidate whose object stays in the text of the backup until it is wanted. */
@@ -131,6 +143,8 @@ class Restorer {
   readonly #returning = new Set<string>()
   /** All of it is one change for `shoal diff` and `shoal undo`. */
   readonly #author = authorWrite({ user: 'shoal-admin', agent: 'shoal', command: 'shoal restore', session: randomUUID() })
+  readonly #data: RestoredData
+  readonly #attempt: string
   readonly #notes: string[] = []
   readonly #failed: string[] = []
   #done = 0
@@ -143,16 +157,23 @@ class Restorer {
     this.#wish = wish
     this.#selector = selector
     this.#state = revealing(parts.store, () => parts.peer.keys.dataKey(), () => parts.peer.keys.dataKeys()?.earlier)
+    const nowMs = parts.clock.wallMs()
+    this.#attempt = String(Math.floor(nowMs / 1000))
+    this.#data = new RestoredData({
+      backup, nowMs, peer: parts.name, listSnapshots: parts.listSnapshots, source: wish.source, wantsNewest: wish.wantsNewest === true,
+      open: (entry) => entry.object ?? this.#opened(entry), has: (key) => parts.store.get(key) !== undefined,
+    })
     for (const entry of backup.entries) {
-      const object = entry.key.startsWith(volumePrefix) ? entry.object : undefined
+      const object = entry.key.startsWith(volumesPrefix) ? entry.object : undefined
       if (object !== undefined) this.#volumes.set(entry.key, object)
     }
   }
 
   async run(): Promise<RestoreReport> {
-    const candidates = await inOrder(await this.#candidates(), () => this.#pace.rest())
+    const candidates = await inOrder(await this.#data.find(await this.#candidates()), () => this.#pace.rest())
     const planned: Planned[] = []
     const written = new Set<string>()
+    const claims = { found: new Array<string>(), missing: new Array<string>() }
     for (const [at, candidate] of candidates.entries()) {
       if (at % restorePortion === 0) await this.#pace.rest()
       // A volume may have come with its claim.
@@ -161,14 +182,29 @@ class Restorer {
       planned.push({ candidate, kind: outcome.kind, fields: outcome.kind === 'change' ? outcome.fields : [] })
       if (outcome.kind === 'make') for (const { key } of outcome.puts.slice(1)) written.add(key)
       if (outcome.kind === 'make' && outcome.note !== undefined) this.#notes.push(`${titleOf(candidate)} ${outcome.note}`)
+      if (outcome.kind === 'make' && outcome.data !== undefined) claims[outcome.data].push(candidate.key)
     }
+    const volumes = this.#volumesOf(claims.found, claims.missing)
     const changed = planned.filter(({ kind }) => kind === 'change').length
     const asks = changed > 0 && !this.#wish.mayChange
     if (!this.#wish.isTrial && !asks) await this.#act(planned)
     return {
       made: this.#backup.head.made, isOther: !this.#isSameCluster, asks, counts: { made: planned.length - changed, changed, kept: candidates.length - planned.length },
-      lines: planned.slice(0, restoreLinesMost).map(lineOf), notes: this.#notes, failed: this.#failed,
+      lines: planned.slice(0, restoreLinesMost).map(lineOf), notes: this.#notes, failed: this.#failed, volumes,
     }
+  }
+
+  /** The claims that get their data, by their keys. Throws if one would not, unless that is wished. */
+  #volumesOf(found: readonly string[], missing: readonly string[]): readonly RestoredVolume[] {
+    const [first = ''] = missing
+    const data = this.#data.of(first)
+    if (data !== undefined && 'missing' in data && this.#wish.withoutVolumes !== true) {
+      const { namespace, name } = placeOf(first)
+      throw dataMissing.make({ claims: missing.length, first: `${namespace}/${name}`, reason: data.missing })
+    }
+    if (found.length > 0) checkVolumesLevel(this.#parts.store)
+    for (const claim of this.#data.living) this.#notes.push(`${claim} is there, and keeps its data; to get that of the backup, delete the claim first`)
+    return found.flatMap((key) => this.#data.described(key) ?? [])
   }
 
   get #isSameCluster(): boolean {
@@ -237,15 +273,16 @@ class Restorer {
   get #view(): RestoreView {
     return {
       isSameCluster: this.#isSameCluster, now: this.#now, ranges: this.#parts.ranges,
+      data: (key) => this.#data.of(key), attempt: this.#attempt,
       uidNow: (uid) => {
         const key = this.#keysByUid.get(uid)
         if (key === undefined) return undefined
         const now = this.#now(key)
         return now === undefined ? (this.#returning.has(key) ? uid : undefined) : uidOf(now)
       },
-      hasNode: (name) => this.#state.get(`${nodePrefix}${encodeURIComponent(name)}`) !== undefined,
+      hasNode: (name) => this.#state.get(`${nodesPrefix}${encodeURIComponent(name)}`) !== undefined,
       volume: (name) => {
-        const key = `${volumePrefix}${encodeURIComponent(name)}`
+        const key = `${volumesPrefix}${encodeURIComponent(name)}`
         return { key, before: this.#volumes.get(key), now: this.#now(key) }
       },
     }
@@ -261,6 +298,7 @@ class Restorer {
       await this.#write(items)
     }
     try {
+      await this.#data.savePlaces(this.#parts.client)
       for (const { candidate } of planned) {
         const outcome = planObject(candidate, this.#view)
         if (outcome.kind === 'keep') {

@@ -4,21 +4,26 @@ import type { BackupStatus } from '../../base/control.ts'
 import { type Schedule, type ScheduleRecord, scheduleIn, scheduleSecret } from '../schedule.ts'
 import { objectIn } from '../../objects/access.ts'
 import { decodeObject } from '../../objects/encoding.ts'
+import type { JsonObject } from '../../objects/json.ts'
 import { parseObject } from '../../peer/records.ts'
 import type { StateReader } from '../../store/types.ts'
 
 /** Where the record lies. */
 export const scheduleRecordKey = '/shoal/backup'
 
-const secretKey = `/registry/core/secrets/${scheduleSecret.namespace}/${scheduleSecret.name}`
+/** Where the Secret lies. */
+export const scheduleSecretKey = `/registry/core/secrets/${scheduleSecret.namespace}/${scheduleSecret.name}`
 
 /** The fields of the Secret; undefined without a schedule. `state` shows Secrets as people wrote them. */
 export function scheduleFields(state: Pick<StateReader, 'get'>): { readonly [name: string]: string } | undefined {
-  const stored = state.get(secretKey)
+  const stored = state.get(scheduleSecretKey)
   if (stored === undefined || stored.terminating) return undefined
-  const data = objectIn(decodeObject(stored.value, undefined, stored.revision), 'data')
-  return Object.fromEntries(Object.entries(data).map(([name, value]) => [name, Buffer.from(String(value), 'base64').toString().trim()]))
+  return fieldsIn(decodeObject(stored.value, undefined, stored.revision))
 }
+
+/** The fields of a Secret as texts. */
+export const fieldsIn = (secret: JsonObject): { readonly [name: string]: string } =>
+  Object.fromEntries(Object.entries(objectIn(secret, 'data')).map(([name, value]) => [name, Buffer.from(String(value), 'base64').toString().trim()]))
 
 /** The schedule, with what opens the bucket. Throws SHOAL_BAD_SCHEDULE. */
 export function readSchedule(state: Pick<StateReader, 'get'>): { readonly schedule: Schedule; readonly access: { readonly [name: string]: string } } | undefined {
@@ -32,16 +37,22 @@ export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRec
   if (record === undefined) return undefined
   const text = <Name extends string>(name: Name): { readonly [name in Name]?: string } => (typeof record[name] === 'string' ? { [name]: record[name] } as { readonly [name in Name]: string } : {})
   const number = <Name extends string>(name: Name): { readonly [name in Name]?: number } => (typeof record[name] === 'number' ? { [name]: record[name] } as { readonly [name in Name]: number } : {})
-  return { to: '', every: '', ...text('to'), ...text('every'), ...number('savedMs'), ...text('name'), ...number('sizeBytes'), ...number('failedMs'), ...text('reason') }
+  return {
+    to: '', every: '', ...text('to'), ...text('every'), ...number('savedMs'), ...number('begunMs'), ...text('name'), ...number('sizeBytes'),
+    ...number('volumes'), ...text('lacking'), ...text('unthinned'), ...number('failedMs'), ...text('reason'),
+  }
 }
 
-/** The same for people. */
+/** The same for people. A backup that lacks volumes counts as failed, too, so that whoever watches for failures hears of it. */
 export function backupStatus(store: Pick<StateReader, 'get'>): BackupStatus | undefined {
   const record = readScheduleRecord(store)
   if (record === undefined) return undefined
-  const { to, every, savedMs, name, sizeBytes, failedMs, reason } = record
+  const { to, every, savedMs, name, sizeBytes, volumes, lacking, unthinned, reason = lacking } = record
+  const failedMs = record.failedMs ?? (lacking === undefined ? undefined : savedMs)
   return {
     to, every, ...(savedMs === undefined ? {} : { saved: timestamp(savedMs), name: name ?? '', sizeBytes: sizeBytes ?? 0 }),
+    ...(volumes === undefined ? {} : { volumes }),
+    ...(unthinned === undefined ? {} : { unthinned }),
     ...(failedMs === undefined ? {} : { failed: timestamp(failedMs), reason: reason ?? '' }),
   }
 }

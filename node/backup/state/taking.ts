@@ -1,7 +1,7 @@
 // Takes a backup of what this peer has of the state: all objects, as they were at one revision. It asks nobody, so it works without a
 // majority. The rows are found in portions, between which the daemon serves others; they never change, so they can be written at leisure.
 import { checkPassphrase } from '../file/sealing.ts'
-import type { BackupEntry, BackupHead, BackupKeys } from '../file/types.ts'
+import type { BackupEntry, BackupHead, BackupKeys, BackupVolume } from '../file/types.ts'
 import { writeBackup } from '../file/writer.ts'
 import { type Clock, timestamp } from '../../base/clock.ts'
 import { Pace } from '../../base/pace.ts'
@@ -26,6 +26,8 @@ export interface TakingParts {
 export interface Sealed {
   readonly passphrase: string
   readonly withKeys: boolean
+  /** What was saved of the volumes for this backup. */
+  readonly volumes?: readonly BackupVolume[] | undefined
 }
 
 export interface Taken {
@@ -41,13 +43,20 @@ export async function takeBackup({ store, peer, clock }: TakingParts, sealed?: S
   const { revision, rows } = await rowsOf(store, pace)
   const head = {
     cluster: peer.identity.file.cluster, revision, objects: rows.length, made: timestamp(clock.wallMs()), newest: timestamp(store.appliedTimeMs()),
+    ...(sealed?.volumes === undefined ? {} : { volumes: countsOf(sealed.volumes) }),
   }
   const data = peer.keys.dataKeys()
   const open = (row: StoredValue): Uint8Array | undefined => {
     if (sealed === undefined || data === undefined) return undefined
     return openSealed(row.key, row.value, data.key) ?? (data.earlier === undefined ? undefined : openSealed(row.key, row.value, data.earlier))
   }
-  return { head, content: writeBackup(head, entriesOf(rows, open), sealed === undefined ? undefined : { passphrase: sealed.passphrase, keys }, () => pace.rest()) }
+  const sealing = sealed === undefined ? undefined : { passphrase: sealed.passphrase, keys, volumes: sealed.volumes }
+  return { head, content: writeBackup(head, entriesOf(rows, open), sealing, () => pace.rest()) }
+}
+
+function countsOf(volumes: readonly BackupVolume[]): NonNullable<BackupHead['volumes']> {
+  const lacking = volumes.filter(({ lack }) => lack !== undefined).length
+  return { saved: volumes.length - lacking, lacking }
 }
 
 /** All objects at one revision. Where so much is written that history forgets it meanwhile, it begins anew. */

@@ -1,23 +1,21 @@
 // The verb that saves the cluster's objects: into a file, a pipe, a folder or a bucket, once or on a schedule. The daemon makes the bytes and
 // seals them; here they are put where people want them, whole or not at all. What is due on a schedule the peers do themselves.
-import { resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { readBackupHead } from '../../backup/file/reader.ts'
 import type { BackupHead } from '../../backup/file/types.ts'
-import { bucketAccess, variablesOf } from '../../backup/places/access.ts'
 import { backupName } from '../../backup/places/names.ts'
-import { isBucket } from '../../backup/places/place.ts'
 import { everyIn, keepIn } from '../../backup/schedule.ts'
 import type { ClusterStatus } from '../../base/control.ts'
 import { messageOf, ShoalError } from '../../base/errors.ts'
-import { saveAt } from '../backup-places.ts'
+import { placeFields, saveAt } from '../backup-places.ts'
 import { badArgument, notReady, requestRefused } from '../errors.ts'
 import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
 import { poll } from '../polling.ts'
 import { sizeText } from '../sizes.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
+import { backUpWithVolumes, checkHoldsVolumes } from './backups/with-volumes.ts'
 
 /** Without a byte; a pipe may be read slowly. */
 const silenceMs = 600_000
@@ -28,7 +26,7 @@ const pollMs = 500
 /** The passphrase if the file is to be sealed. */
 async function sealingOf(flags: Flags): Promise<string | undefined> {
   const found = await passphraseInFile(flags)
-  return found ?? (flags['seal'] === true || flags['keys'] === true ? askPassphrase(true) : undefined)
+  return found ?? (['seal', 'keys', 'volumes'].some((name) => flags[name] === true) ? askPassphrase(true) : undefined)
 }
 
 /** The bytes of a backup, with what they say of themselves in front, and counted as they pass. */
@@ -88,26 +86,27 @@ async function schedule(context: CliContext, flags: Flags, target: string, every
   }
   everyIn(every)
   const keep = keepIn(typeof flags['keep'] === 'string' ? flags['keep'] : undefined)
-  const to = isBucket(target) ? target : resolve(target)
   if (flags['keys'] === true) throw badArgument.make({ argument: '--keys', expected: 'a backup without --every: keys belong in a drawer' })
+  const place = await placeFields(context, target)
+  const { to } = place
   const passphrase = await sealingOf(flags)
-  const fields = { to, every, keep, ...(passphrase === undefined ? {} : { passphrase }), ...await bucketFields(context, to) }
+  const withVolumes = flags['volumes'] === true
+  const fields = { ...place, every, keep, ...(passphrase === undefined ? {} : { passphrase }), ...(withVolumes ? { volumes: true } : {}) }
   await askDaemon(context, flags, { method: 'PUT', path: '/backup/schedule', body: { fields } })
-  context.out(`The peers save everything to ${to} every ${every}, and keep the last ${keep}. The first one is made now.`)
+  context.out(`The peers save ${withVolumes ? 'objects and volumes' : 'all objects'} to ${to} every ${every}, and keep the last ${keep}. The first one is made now.`)
+  if (place['AWS_SESSION_TOKEN'] !== undefined) context.err('These keys end with their session, and the backups with them. Set the schedule again with keys that last.')
   const first = await poll(async () => {
     const { backup } = await askDaemon<ClusterStatus>(context, flags, { path: '/status' })
     return backup?.to === to && backup.every === every ? backup : undefined
   }, { everyMs: pollMs, timeoutMs: firstTimeoutMs })
   if (first === undefined) throw notReady.make({ what: 'the first backup was not made', seconds: firstTimeoutMs / 1000, hint: 'the peers go on with it; `shoal status` says how it ended' })
   if (first.failed !== undefined) throw requestRefused.make({ message: `the first backup failed: ${first.reason}. The peers try again; \`shoal status\` says how it goes` })
-  context.out(`${first.name} is there (${sizeText(first.sizeBytes ?? 0)})`)
+  if (withVolumes && first.volumes === undefined) throw requestRefused.make({ message: 'the first backup has no volumes: a peer runs an older Shoal. `shoal upgrade` mends that' })
+  const data = first.volumes === undefined ? '' : `, with the data of ${first.volumes} ${first.volumes === 1 ? 'volume' : 'volumes'}`
+  context.out(`${first.name} is there (${sizeText(first.sizeBytes ?? 0)})${data}`)
+  if (first.unthinned !== undefined) context.err(`Older backups stay: ${first.unthinned}`)
   if (passphrase === undefined) context.out('Secrets in it open only in this cluster. If all machines may be lost at once, add --seal')
   return 0
-}
-
-/** What the peers need to open the bucket, found where this command finds it. */
-async function bucketFields(context: CliContext, to: string): Promise<{ readonly [name: string]: string }> {
-  return isBucket(to) ? variablesOf(await bucketAccess(to, context.environment)) : {}
 }
 
 export const backupVerb: Verb = {
@@ -117,14 +116,17 @@ export const backupVerb: Verb = {
     ['--every <time>', 'on a schedule, by the peers themselves: 30m, 6h, 1d; never ends that'],
     ['--keep <n>', 'how many of the schedule are kept (default 30)'],
     ['--seal', 'seal it by a passphrase: then its Secrets open in another cluster, too'],
+    ['--volumes', 'with the data of all local-path volumes, into a folder or bucket; always sealed, and needs a majority'],
     ['--keys', 'with the keys by which the cluster signs and encrypts; always sealed'],
     passphraseFlag, ...targetFlags,
   ],
-  examples: ['shoal backup', 'shoal backup --seal home.backup', 'shoal backup s3://backups/home --every 6h --keep 28 --seal', 'shoal backup - | ssh nas "cat > home.backup"'],
+  examples: ['shoal backup', 'shoal backup --seal home.backup', 'shoal backup s3://backups/home --every 6h --keep 28 --volumes', 'shoal backup - | ssh nas "cat > home.backup"'],
   run: async (context, [target = '.'], flags) => {
     if (typeof flags['every'] === 'string') return schedule(context, flags, target, flags['every'])
     if (target === '-' && process.stdout.isTTY) throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
+    if (flags['volumes'] === true) await checkHoldsVolumes(target)
     const passphrase = await sealingOf(flags)
+    if (flags['volumes'] === true) return backUpWithVolumes(context, flags, target, passphrase)
     const body = passphrase === undefined ? {} : { passphrase, keys: flags['keys'] === true }
     const passing = await Passing.begin(await askDaemon<Readable>(context, flags, { method: 'POST', path: '/backup', body, takesStream: true, timeoutMs: silenceMs }))
     let where = 'the pipe'

@@ -3,13 +3,14 @@
 import { notABackup } from '../../backup/errors.ts'
 import { readBackupHead } from '../../backup/file/reader.ts'
 import { backupPrefix, isBackupName, newestOf } from '../../backup/places/names.ts'
-import { passphraseHeader, type RestoreReport } from '../../base/control.ts'
-import { sourceAt, type Naming, type Source } from '../backup-places.ts'
+import { passphraseHeader, placeHeader, type RestoredVolume, type RestoreReport } from '../../base/control.ts'
+import { placeFields, sourceAt, type Naming, type Source } from '../backup-places.ts'
 import { confirmed } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
 import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
 import { askDaemon, targetFlags } from '../target.ts'
-import type { Flags, Verb } from '../verb.ts'
+import type { CliContext, Flags, Verb } from '../verb.ts'
+import { awaitData } from './backups/filling.ts'
 
 /** While it reads and writes, the daemon says nothing. */
 const silenceMs = 3_600_000
@@ -17,8 +18,8 @@ const silenceMs = 3_600_000
 const namingOf = (given: string): Naming => ({
   prefix: backupPrefix,
   isFile: isBackupName,
-  choose: (names) => {
-    const { name, clusters } = newestOf(names)
+  choose: (files) => {
+    const { name, clusters } = newestOf(files, Date.now())
     if (name === undefined) throw notABackup.make({ reason: `there is none in ${given}` })
     if (clusters > 1) throw badArgument.make({ argument: given, expected: `one file, for it has backups of several clusters; the newest is ${name}` })
     return name
@@ -29,7 +30,7 @@ const namingOf = (given: string): Naming => ({
 async function passphraseOf(flags: Flags, source: Source | undefined): Promise<string | undefined> {
   const found = await passphraseInFile(flags)
   if (found !== undefined || source === undefined) return found
-  const content = await source()
+  const content = await source.open()
   try {
     return (await readBackupHead(content)).seal === undefined ? undefined : await askPassphrase(false)
   } finally {
@@ -39,9 +40,12 @@ async function passphraseOf(flags: Flags, source: Source | undefined): Promise<s
 
 const plural = (count: number): string => `${count} ${count === 1 ? 'object' : 'objects'}`
 
+const dataLine = ({ claim, at, lack }: RestoredVolume, would: boolean): string =>
+  `${claim} ${would ? 'would get' : 'gets'} its data as of ${at}${lack === undefined ? '' : `; the backup has nothing newer: ${lack}`}`
+
 /** What happened, or would. A trial lists everything, and otherwise only what people should look at. */
 export function describeRestore(report: RestoreReport, isTrial: boolean): readonly string[] {
-  const { made, isOther, asks, counts, lines, notes, failed } = report
+  const { made, isOther, asks, counts, lines, notes, failed, volumes = [] } = report
   const shown = isTrial ? lines : lines.filter((line) => asks && line.startsWith('~'))
   const hidden = isTrial ? counts.made + counts.changed - lines.length : 0
   const would = isTrial || asks
@@ -51,9 +55,16 @@ export function describeRestore(report: RestoreReport, isTrial: boolean): readon
   return [
     `Backup of ${made}${isOther ? ', made by another cluster' : ''}`,
     ...shown, ...(hidden > 0 ? [`and ${hidden} more`] : []), ...notes,
+    ...volumes.map((volume) => dataLine(volume, would)),
     summary,
     ...failed.map((line) => `not restored: ${line}`),
   ]
+}
+
+/** The exit status of a restore that was done, once its claims have their data. */
+async function finished(context: CliContext, flags: Flags, { failed, volumes = [] }: RestoreReport): Promise<number> {
+  const isFilled = await awaitData(context, flags, volumes.map(({ claim }) => claim))
+  return isFilled && failed.length === 0 ? 0 : 1
 }
 
 export const restoreVerb: Verb = {
@@ -65,6 +76,7 @@ export const restoreVerb: Verb = {
     ['--selector <labels>', 'only objects with these labels, as for kubectl'],
     ['--keys', 'sign by the keys in the file from now on, so that kubeconfigs and tokens of then go on to work'],
     ['--without-secrets', 'leave out Secrets that nothing here can open'],
+    ['--without-volumes', 'let claims begin empty whose data the backup lacks, or that is not found beside it'],
     ['--yes', 'do not ask before objects that are there are set back'],
     passphraseFlag, ...targetFlags,
   ],
@@ -73,18 +85,23 @@ export const restoreVerb: Verb = {
     const source = given === '-' ? undefined : await sourceAt(context, given, namingOf(given))
     const passphrase = await passphraseOf(flags, source)
     const isTrial = flags['dry-run'] === true
+    const headers = {
+      ...(passphrase === undefined ? {} : { [passphraseHeader]: encodeURIComponent(passphrase) }),
+      ...(source === undefined ? {} : { [placeHeader]: String(new URLSearchParams(await placeFields(context, source.place))) }),
+    }
     const ask = async (mayChange: boolean): Promise<RestoreReport> => {
       const query = new URLSearchParams()
       for (const name of ['namespace', 'selector'] as const) if (typeof flags[name] === 'string') query.set(name, flags[name])
       if (isTrial) query.set('trial', '')
       if (mayChange) query.set('change', '')
-      for (const name of ['keys', 'without-secrets'] as const) if (flags[name] === true) query.set(name, '')
-      const headers = passphrase === undefined ? {} : { [passphraseHeader]: encodeURIComponent(passphrase) }
-      return askDaemon<RestoreReport>(context, flags, { method: 'POST', path: `/restore?${query}`, headers, ...(source === undefined ? { stream: process.stdin } : { openStream: source }), timeoutMs: silenceMs })
+      for (const name of ['keys', 'without-secrets', 'without-volumes'] as const) if (flags[name] === true) query.set(name, '')
+      if (source?.isChosen === true) query.set('newest', '')
+      return askDaemon<RestoreReport>(context, flags, { method: 'POST', path: `/restore?${query}`, headers, ...(source === undefined ? { stream: process.stdin } : { openStream: source.open }), timeoutMs: silenceMs })
     }
     const first = await ask(flags['yes'] === true)
     for (const line of describeRestore(first, isTrial)) context.out(line)
-    if (!first.asks || isTrial) return first.failed.length === 0 ? 0 : 1
+    if (isTrial) return first.failed.length === 0 ? 0 : 1
+    if (!first.asks) return finished(context, flags, first)
     if (source === undefined) throw badArgument.make({ argument: '-', expected: '--yes with it, or a file: a pipe cannot be read again after you were asked' })
     if (!(await confirmed(flags, 'restore', 'restore'))) {
       context.out('Nothing was done.')
@@ -92,6 +109,6 @@ export const restoreVerb: Verb = {
     }
     const done = await ask(true)
     for (const line of describeRestore(done, false)) context.out(line)
-    return done.failed.length === 0 ? 0 : 1
+    return finished(context, flags, done)
   },
 }

@@ -3,6 +3,7 @@
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { notAVolumeArchive } from '../../backup/errors.ts'
+import type { Kept } from '../../backup/places/types.ts'
 import { isArchiveName, newestArchive, volumeFileName, volumePrefix } from '../../backup/places/volume-names.ts'
 import { saveAt, sourceAt } from '../backup-places.ts'
 import { confirmed } from '../confirming.ts'
@@ -13,19 +14,22 @@ import type { Verb } from '../verb.ts'
 /** Without a byte; a pipe may be read slowly, and a slow disk be written slowly. */
 const silenceMs = 600_000
 
-const pathOf = (claim: string): string => {
-  if (!/^[^/]+\/[^/]+$/.test(claim)) throw badArgument.make({ argument: claim, expected: '<namespace>/<claim>' })
+/** A volume that is set aside has no claim, and goes by its own name. */
+const isVolumeName = (text: string): boolean => /^pvc-[a-z0-9-]+$/.test(text)
+
+const pathOf = (claim: string, mayBeVolume = false): string => {
+  if (!/^[^/]+\/[^/]+$/.test(claim) && !(mayBeVolume && isVolumeName(claim))) throw badArgument.make({ argument: claim, expected: '<namespace>/<claim>' })
   return `/volumes/content?claim=${encodeURIComponent(claim)}`
 }
 
 export const volumeBackupVerb: Verb = {
   usage: 'volume backup <claim> [target]',
-  summary: 'save what is in the volume of a claim into a file, a folder or a bucket, or - for a pipe; its Pods go on',
+  summary: 'save what is in the volume of a claim, or in one that is set aside, into a file, a folder or a bucket, or - for a pipe; its Pods go on',
   flags: targetFlags,
   examples: ['shoal volume backup default/data-counter-1', 'shoal volume backup default/data-counter-1 s3://backups/home'],
   run: async (context, [claim = '', target = '.'], flags) => {
     if (target === '-' && process.stdout.isTTY) throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
-    const content = await askDaemon<Readable>(context, flags, { path: pathOf(claim), takesStream: true, timeoutMs: silenceMs })
+    const content = await askDaemon<Readable>(context, flags, { path: pathOf(claim, true), takesStream: true, timeoutMs: silenceMs })
     if (target === '-') await pipeline(content, process.stdout, { end: false })
     else context.out(`${claim} is in ${await saveAt(context, target, volumeFileName(claim, Date.now()), content)}`)
     return 0
@@ -39,12 +43,12 @@ export const volumeRestoreVerb: Verb = {
   examples: ['shoal volume restore default/data-counter-1 /mnt/nas/backups'],
   run: async (context, [claim = '', given = ''], flags) => {
     const path = pathOf(claim)
-    const choose = (names: readonly string[]): string => {
-      const newest = newestArchive(claim, names)
+    const choose = (files: readonly Kept[]): string => {
+      const newest = newestArchive(claim, files.map(({ name }) => name))
       if (newest === undefined) throw notAVolumeArchive.make({ claim, place: given })
       return newest
     }
-    const openStream = given === '-' ? undefined : await sourceAt(context, given, { prefix: volumePrefix(claim), isFile: isArchiveName, choose })
+    const openStream = given === '-' ? undefined : (await sourceAt(context, given, { prefix: volumePrefix(claim), isFile: isArchiveName, choose })).open
     context.out(`All that is in the volume of ${claim} now is replaced.`)
     if (!(await confirmed(flags, 'volume restore', claim))) {
       context.out('Nothing was done.')

@@ -6,6 +6,7 @@ import { backupStatus } from '../../../node/backup/state/scheduled.ts'
 import { scheduledBackup, type ScheduledParts } from '../../../node/works/scheduled-backup.ts'
 import { concealing } from '../../../node/peer/keys/secrets-at-rest.ts'
 import { BucketServer } from '../../support/bucket-server.ts'
+import { BucketProxy } from '../../support/buckets/proxy.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 import { SingleAgreed } from '../../support/single-agreed.ts'
 
@@ -70,6 +71,42 @@ describe('works / scheduled backup', () => {
     clock.advance(hour / 6)
     await look()
     deepEqual([status()?.failed, status()?.saved === saved], [undefined, false])
+  })
+
+  it('counts a backup in a bucket that gives nothing up, and says that older ones stay', async () => {
+    const { clock, told, set, look, status } = make()
+    server.objects.clear()
+    await set({ to: 's3://backups/locked', every: '1h', keep: '1', ...server.environment })
+    server.keepsAll = true
+    for (let turn = 0; turn < 3; turn++) {
+      await look()
+      clock.advance(hour)
+    }
+    server.keepsAll = false
+    deepEqual([status()?.failed, server.objects.size], [undefined, 3])
+    match(status()?.unthinned ?? '', /cannot remove shoal-.*AccessDenied/)
+    match(told.join(), /^BackupsNotThinned: /)
+    await look()
+    deepEqual([status()?.unthinned, server.objects.size], [undefined, 1])
+  })
+
+  it('thins nothing out for a backup that is not read back', async () => {
+    const { clock, set, look, status } = make()
+    const proxy = new BucketProxy()
+    await proxy.start(server.endpoint)
+    try {
+      server.objects.clear()
+      await set({ to: 's3://backups/lossy', every: '1h', keep: '1', ...server.environment, AWS_ENDPOINT_URL: proxy.endpoint })
+      await look()
+      const first = status()?.name
+      clock.advance(hour)
+      proxy.fault = async ({ method }, pass) => (method === 'PUT' ? { status: 200 } : pass())
+      await look()
+      deepEqual([status()?.name, [...server.objects.keys()]], [first, [`lossy/${first}`]])
+      match(status()?.reason ?? '', /cannot read back .* no such file/)
+    } finally {
+      await proxy.stop()
+    }
   })
 
   it('says of a Secret what is wrong with it, once', async () => {

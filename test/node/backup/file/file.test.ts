@@ -82,7 +82,7 @@ describe('backup / file', () => {
   it('says what is none, or of a later version', async () => {
     await rejects(read(Buffer.from('apiVersion: v1\n')), notABackup.is)
     await rejects(read(Buffer.alloc(0)), (error) => notABackup.is(error) && /empty/.test(error.message))
-    await rejects(read(Buffer.from('shoal-backup 2\nsomething else')), backupTooNew.is)
+    await rejects(read(Buffer.from('shoal-backup 3\nsomething else')), backupTooNew.is)
   })
 
   it('other programs can read it: behind two lines there is Zstandard, with lines of JSON', async () => {
@@ -90,6 +90,13 @@ describe('backup / file', () => {
     const start = file.indexOf('\n', file.indexOf('\n') + 1) + 1
     const lines = zstdDecompressSync(file.subarray(start + markBytes)).toString().trim().split('\n')
     deepEqual(lines.map((line) => Object.keys(JSON.parse(line))), [['key', 'revision', 'object'], ['end']])
+  })
+
+  it('opens format-2.backup, which has volumes', async () => {
+    const { head, entries, volumes } = await readBackup(createReadStream(join(import.meta.dirname, 'format-2.backup')), passphrase)
+    const copy = { repository: '0123456789abcdef-1-0', id: 'a1b2c3d4e5f6', round: 3, at: about.made, bytes: 7 }
+    deepEqual([head.volumes, entries.length], [{ saved: 1, lacking: 1 }, 1])
+    deepEqual(volumes, [{ claim: 'shop/orders', copy, lack: undefined }, { claim: 'shop/logs', lack: 'its peer beta is gone' }])
   })
 
   for (const [name, words] of [['format-1.backup', undefined], ['format-1-sealed.backup', passphrase]] as const) {

@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers'
 import { badPlace, noBucketAccess, placeFailed } from '../../../../node/backup/errors.ts'
 import { bucketAccess } from '../../../../node/backup/places/access.ts'
 import { BucketPlace, inParts } from '../../../../node/backup/places/bucket.ts'
-import { keepNewest, openPlace } from '../../../../node/backup/places/place.ts'
+import { openPlace } from '../../../../node/backup/places/place.ts'
 import type { Place } from '../../../../node/backup/places/types.ts'
 import { BucketServer } from '../../../support/bucket-server.ts'
 
@@ -57,13 +57,16 @@ describe('backup / places', () => {
         await place.remove('kept')
       })
 
-      it('removes the oldest', async () => {
+      it('has folders below, and gives parts of files', async () => {
         const place = await open()
-        for (const at of [1, 2, 3, 4, 5]) await place.save(`old-${at}`, chunks('x'))
-        deepEqual(await keepNewest(place, 'old-', 2), ['old-1', 'old-2', 'old-3'])
-        deepEqual((await place.list('old-')).map(({ name }) => name), ['old-4', 'old-5'])
-        deepEqual(await keepNewest(place, 'old-', 2), [])
-        await place.remove('old-1')
+        deepEqual([await place.listBelow('in'), await place.folders('in'), await place.list('in/a/')], [[], [], []])
+        for (const name of ['in/a/1', 'in/a/deep/2', 'in/b/3']) await place.save(name, chunks('abcdef'))
+        deepEqual((await place.listBelow('in/a')).map(({ name }) => name), ['in/a/1', 'in/a/deep/2'])
+        deepEqual([await place.folders('in'), (await place.list('in/a/')).map(({ name }) => name)], [['a', 'b'], ['in/a/1']])
+        equal((await buffer(await place.open('in/b/3', { start: 2, end: 3 }))).toString(), 'cd')
+        await place.removeBelow('in/a')
+        await place.remove('in/a/1')
+        deepEqual(await place.folders('in'), ['b'])
       })
 
       it('says what is not there', async () => {
@@ -97,6 +100,19 @@ describe('backup / places', () => {
   it('a folder that is not there is not made: a share may not be mounted', async () => {
     const place = await openPlace(join(folder, 'missing'), {})
     await rejects(place.save('x', chunks('x')), (error) => placeFailed.is(error) && /there is no such file or folder/.test(error.message))
+    await rejects(place.save('volumes/x', chunks('x')), placeFailed.is)
+    await rejects(place.listBelow('volumes'), placeFailed.is)
+  })
+
+  it('a folder that does not keep what was written leaves the file that was there', async () => {
+    const place = await openPlace(folder, {})
+    await place.save('kept', chunks('good'))
+    async function* damaged(): AsyncGenerator<Uint8Array> {
+      yield Buffer.from('better')
+      writeFileSync(join(folder, readdirSync(folder).find((name) => name.endsWith('.unfinished')) ?? ''), 'bitter')
+    }
+    await rejects(place.save('kept', damaged()), (error) => placeFailed.is(error) && /other bytes are read back/.test(error.message))
+    equal((await buffer(await place.open('kept'))).toString(), 'good')
   })
 
   it('a bucket takes long files in parts, and forgets those of an upload that failed', async () => {

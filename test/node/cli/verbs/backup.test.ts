@@ -38,6 +38,12 @@ describe('cli / verbs / backup and restore', () => {
         const content = writeBackup(about, [entry], wish.passphrase === undefined ? undefined : { passphrase: wish.passphrase })
         return Readable.from(isBroken ? broken(content) : content, { objectMode: false })
       },
+      'POST /backup/volumes': async ({ body }) => {
+        saved.push(await body())
+        const volumes = [{ claim: 'shop/orders', at: about.made, sizeBytes: 5_000 }]
+        return { name: 'one.backup', sizeBytes: 1, objects: 1, newest: about.newest, volumes, lacks: ['shop/logs (its peer beta is gone)'] }
+      },
+      'GET /restore/volumes': async () => [{ claim: 'shop/logs', peer: 'alpha', failure: 'The disk is full' }],
       'POST /restore': async ({ query, headers, stream }) => {
         asked.push({ query: [...query.keys()].join(), passphrase: headers?.[passphraseHeader], bytes: (await buffer(stream)).length })
         return answer
@@ -80,7 +86,7 @@ describe('cli / verbs / backup and restore', () => {
     writeFileSync(path('shoal-2026-01-01T00-00-00Z.backup'), '')
     const { status, out } = await command.ask('restore', command.directory, '--namespace', 'shop', '--selector', 'app=web')
     deepEqual([status, out], [0, ['Backup of 2026-01-02T03:04:05Z', '2 objects came back, 0 were set back to what they were, 5 stayed as they are']])
-    deepEqual([asked[0]?.query, asked[0]?.bytes], ['namespace,selector', readFileSync(path('shoal-2026-01-02T00-00-00Z.backup')).length])
+    deepEqual([asked[0]?.query, asked[0]?.bytes], ['namespace,selector,newest', readFileSync(path('shoal-2026-01-02T00-00-00Z.backup')).length])
     deepEqual((await command.ask('restore', path('shoal-2026-01-02T00-00-00Z.backup'), '--dry-run')).out.slice(1, 3), answer.lines)
     match((await command.ask('restore', path('missing'))).err.join('\n'), /there is no such file/)
   })
@@ -118,6 +124,25 @@ describe('cli / verbs / backup and restore', () => {
     } finally {
       await scheduled.end()
     }
+  })
+
+  it('does not call a backup whole that lacks a volume, and saves volumes only where they can lie', async () => {
+    writeFileSync(path('words'), 'four words that nobody says\n')
+    const withVolumes = (target: string) => command.ask('backup', target, '--volumes', '--passphrase-file', path('words'))
+    const { status, out } = await withVolumes(command.directory)
+    deepEqual(saved, [{ fields: { to: command.directory }, passphrase: 'four words that nobody says', keys: false }])
+    deepEqual([status, out.slice(1)], [1, [
+      `  with the data of shop/orders as of ${about.made} (5 kB)`, '  WITHOUT the data of shop/logs (its peer beta is gone)', 'The backup is not whole: it lacks 1 of 2 volumes.',
+    ]])
+    for (const target of ['-', path('home.backup')]) match((await withVolumes(target)).err.join('\n'), /a folder that exists or a bucket with --volumes/)
+  })
+
+  it('says beforehand which data would come back, waits for it, and fails if a volume cannot be filled', async () => {
+    await command.ask('backup', path('home.backup'))
+    answer = report({ volumes: [{ claim: 'shop/orders', at: about.made }, { claim: 'shop/logs', at: about.newest, lack: 'its peer beta is gone' }] })
+    match((await command.ask('restore', path('home.backup'), '--dry-run')).out.join('\n'), /shop\/orders would get its data as of .*\nshop\/logs would .* nothing newer: its peer beta is gone/)
+    const { status, out } = await command.ask('restore', path('home.backup'))
+    deepEqual([status, out.slice(-2)], [1, ['shop/orders has its data', 'shop/logs does not have its data, and alpha keeps trying. The disk is full']])
   })
 
   it('goes to a bucket and back', async () => {

@@ -1,0 +1,43 @@
+// Keeps a place from filling up: the oldest backups of a cluster go, and with them their hold on copies of volumes.
+import { isAhead } from '../../base/ahead.ts'
+import { refusalsMost, unfinishedMs } from '../limits.ts'
+import { type Mark, marksAt, removeMark } from './marks.ts'
+import { clusterPrefix, madeMs } from './names.ts'
+import type { Place } from './types.ts'
+
+/** What is kept. */
+export interface Keeping {
+  readonly cluster: string
+  readonly count: number
+  /** The one that was just made, and read back. */
+  readonly newest: string
+}
+
+/** The backups that go, the oldest first. Those named by a clock that was ahead go before all others, or no new one would stay. Pure. */
+export function surplusOf(names: readonly string[], { count, newest }: Keeping): readonly string[] {
+  const isFromFuture = (name: string): boolean => isAhead(madeMs(name) ?? 0, madeMs(newest) ?? 0)
+  const others = names.filter((name) => name !== newest && madeMs(name) !== undefined).sort()
+  const ordered = [...others.filter(isFromFuture), ...others.filter((name) => !isFromFuture(name))]
+  return ordered.slice(0, Math.max(0, ordered.length + 1 - count))
+}
+
+/** The marks that hold nothing any more. They are written before their backup, so those of a young one that is missing stay. Pure. */
+export function staleMarks(marks: readonly Mark[], present: readonly string[], removed: readonly string[], { cluster, newest }: Keeping): readonly Mark[] {
+  const isYoung = (name: string): boolean => Math.abs((madeMs(newest) ?? 0) - (madeMs(name) ?? 0)) < unfinishedMs
+  const isGone = (name: string): boolean => removed.includes(name) || (!present.includes(name) && !isYoung(name))
+  return marks.filter(({ backup }) => backup.startsWith(clusterPrefix(cluster)) && isGone(backup))
+}
+
+/** Removes all but the newest backups; answers which. One that the place will not give up spares no other: the first refusal is thrown at the end. */
+export async function thinOut(place: Place, keeping: Keeping): Promise<readonly string[]> {
+  const present = (await place.list(clusterPrefix(keeping.cluster))).map(({ name }) => name)
+  const removed: string[] = []
+  const refusals: unknown[] = []
+  for (const name of surplusOf(present, keeping)) {
+    await place.remove(name).then(() => removed.push(name), (error: unknown) => refusals.push(error))
+    if (refusals.length === refusalsMost) break
+  }
+  for (const mark of staleMarks(await marksAt(place), present, removed, keeping)) await removeMark(place, mark)
+  if (refusals.length > 0) throw refusals[0]
+  return removed
+}

@@ -1,0 +1,34 @@
+// Reads the claims, volumes and Nodes that backups of volumes ask about, straight from this peer's copy of the state.
+import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
+import type { StateReader, StoredValue } from '../../store/types.ts'
+import { type Subject, subjectOf } from '../volumes/saving.ts'
+
+export const claimsPrefix = '/registry/core/persistentvolumeclaims/'
+export const volumesPrefix = '/registry/core/persistentvolumes/'
+export const nodesPrefix = '/registry/core/nodes/'
+/** Of the Secrets that have keys of volumes and the addresses of places. */
+export const systemSecretsPrefix = '/registry/core/secrets/kube-system/'
+
+const decoder = new TextDecoder()
+const textOf = ({ value }: StoredValue): string => decoder.decode(value)
+
+function objectAt<T>(store: StateReader, key: string): T | undefined {
+  const stored = store.get(key)
+  return stored === undefined ? undefined : JSON.parse(textOf(stored))
+}
+
+/** A Node by its name. */
+export const nodeNamed = (store: StateReader, name: string): Node | undefined => objectAt(store, nodesPrefix + encodeURIComponent(name))
+
+/** A claim by `namespace/name`. */
+export const claimNamed = (store: StateReader, key: string): PersistentVolumeClaim | undefined => objectAt(store, claimsPrefix + key)
+
+/** The volumes whose names begin so. */
+export const volumesNamed = (store: StateReader, prefix = ''): readonly PersistentVolume[] =>
+  store.range(volumesPrefix + prefix).items.map((stored): PersistentVolume => JSON.parse(textOf(stored)))
+
+/** The claims whose data belongs into a backup. */
+export function subjectsIn(store: StateReader): readonly Subject[] {
+  const claims = store.range(claimsPrefix).items.map((stored): PersistentVolumeClaim => JSON.parse(textOf(stored)))
+  return claims.flatMap((claim) => subjectOf(claim, (name) => objectAt(store, volumesPrefix + encodeURIComponent(name))) ?? [])
+}

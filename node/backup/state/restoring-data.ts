@@ -1,0 +1,126 @@
+// The part of a restore that brings the data of volumes: what it is for each claim that is missing, and the Secrets that peers need to fill
+// volumes with it. A claim that is there keeps what it has.
+import type { RestoredVolume } from '../../base/control.ts'
+import type { Client } from '../../client/client.ts'
+import { objectsIn, stringIn } from '../../objects/access.ts'
+import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
+import type { JsonObject } from '../../objects/json.ts'
+import { isToBeFilled, sourcesOf } from '../../objects/volumes/copies/copies.ts'
+import { keyOfRepository, keySecretName, placeSecretOf } from '../../objects/volumes/copies/names.ts'
+import { awaitedBy } from '../../objects/volumes/restoring.ts'
+import type { Backup, ReadEntry } from '../file/types.ts'
+import type { Data } from '../restoring/data.ts'
+import { type Candidate, kinshipOf } from '../restoring/order.ts'
+import { placeOf } from '../restoring/staying.ts'
+import { typed } from '../restoring/volumes.ts'
+import { scheduleSecret } from '../schedule.ts'
+import { DataFinder, type Search } from './finding-data.ts'
+import { claimsPrefix, systemSecretsPrefix, volumesPrefix } from './objects.ts'
+import { saveSecret } from './place-secrets.ts'
+import { fieldsIn } from './scheduled.ts'
+
+const podsPrefix = '/registry/core/pods/'
+
+/** Whether a restore of any namespace needs this entry, for the data of its volumes. */
+export const isForData = (key: string): boolean => key.startsWith(systemSecretsPrefix + keySecretName('')) || key === systemSecretsPrefix + scheduleSecret.name
+
+/** What a restore knows. */
+export interface DataView extends Omit<Search, 'secret'> {
+  readonly backup: Backup
+  /** An entry's object, if it opens here. */
+  readonly open: (entry: ReadEntry) => JsonObject | undefined
+  /** Whether the cluster has an object under this key. */
+  readonly has: (key: string) => boolean
+}
+
+export class RestoredData {
+  readonly #view: DataView
+  readonly #entries: ReadonlyMap<string, ReadEntry>
+  readonly #finder: DataFinder
+  /** By the keys of claims. */
+  readonly #found = new Map<string, Data>()
+  #used: ReadonlySet<string> | undefined
+  /** Claims that the backup has data of, and that are there. */
+  readonly living: string[] = []
+
+  constructor(view: DataView) {
+    this.#view = view
+    const wanted = view.backup.entries.filter(({ key }) => isForData(key) || key.startsWith(volumesPrefix))
+    this.#entries = new Map(wanted.map((entry) => [entry.key, entry]))
+    this.#finder = new DataFinder({ ...view, secret: (name) => this.#fields(name) })
+  }
+
+  /** Looks for the data of the claims among the candidates; answers the candidates with the keys of what was found. */
+  async find(candidates: readonly Candidate[]): Promise<readonly Candidate[]> {
+    const { backup, has, peer } = this.#view
+    for (const { key, object } of candidates.filter((candidate) => candidate.key.startsWith(claimsPrefix))) {
+      const claim = key.slice(claimsPrefix.length)
+      const saved = backup.volumes.find((volume) => volume.claim === claim)
+      if (has(key)) {
+        if (saved?.copy !== undefined) this.living.push(claim)
+        continue
+      }
+      const volume = this.#volumeOf(object)
+      // A claim that was waiting for its data itself goes on waiting for the same.
+      const [awaited] = volume !== undefined && isToBeFilled(volume) ? sourcesOf(volume).filter(({ holder }) => placeSecretOf(holder) !== undefined) : []
+      const data = await this.#finder.find(saved ?? (awaited === undefined ? undefined : { claim, copy: awaited }), volume)
+      // One that no Pod would ask for is not left waiting on a place that may be gone by then.
+      if (data !== undefined) this.#found.set(key, 'copy' in data && !this.#isUsed(claim) ? { ...data, node: peer } : data)
+    }
+    const places = new Set([...this.#finder.used].map(({ name }) => systemSecretsPrefix + name))
+    const keys = this.#keys().filter((one) => !has(one.key) && !candidates.some(({ key }) => key === one.key))
+    // The Secret of a place has what opens it today, and is not set back.
+    return [...keys, ...candidates.filter(({ key }) => !places.has(key))]
+  }
+
+  /** What was found for the claim under this key. */
+  of(key: string): Data | undefined {
+    return this.#found.get(key)
+  }
+
+  /** The same for people; undefined if nothing was. */
+  described(key: string): RestoredVolume | undefined {
+    const data = this.of(key)
+    return data === undefined || 'missing' in data ? undefined : { claim: key.slice(claimsPrefix.length), at: data.copy.at, lack: data.lack }
+  }
+
+  /** Tells the peers where the copies are. */
+  async savePlaces(client: Client): Promise<void> {
+    for (const { name, fields } of this.#finder.used) await saveSecret(client, name, fields)
+  }
+
+  /** The volume that the claim had, or its placeholder. */
+  #volumeOf(claim: JsonObject): PersistentVolume | undefined {
+    const name = stringIn(claim, 'spec', 'volumeName') || (awaitedBy(typed(claim)) ?? '')
+    const volume = this.#object(volumesPrefix + encodeURIComponent(name))
+    return volume === undefined ? undefined : typed(volume)
+  }
+
+  #keys(): readonly Candidate[] {
+    const copies = [...this.#found.values()].flatMap((data) => ('copy' in data ? [data.copy] : []))
+    const keys = new Set(copies.map(({ repository }) => systemSecretsPrefix + keySecretName(keyOfRepository(repository))))
+    return [...keys].flatMap((key) => {
+      const object = this.#object(key)
+      return object === undefined ? [] : [{ key, place: placeOf(key), object, ...kinshipOf(object) }]
+    })
+  }
+
+  /** Whether a Pod that had not ended had the claim. */
+  #isUsed(claim: string): boolean {
+    this.#used ??= new Set(this.#view.backup.entries.filter(({ key }) => key.startsWith(podsPrefix)).flatMap(({ key, object }) => {
+      if (['Succeeded', 'Failed'].includes(stringIn(object, 'status', 'phase'))) return []
+      return objectsIn(object, 'spec', 'volumes').map((volume) => `${placeOf(key).namespace}/${stringIn(volume, 'persistentVolumeClaim', 'claimName')}`)
+    }))
+    return this.#used.has(claim)
+  }
+
+  #object(key: string): JsonObject | undefined {
+    const entry = this.#entries.get(key)
+    return entry === undefined ? undefined : this.#view.open(entry)
+  }
+
+  #fields(name: string): { readonly [name: string]: string } | undefined {
+    const secret = this.#object(systemSecretsPrefix + name)
+    return secret === undefined ? undefined : fieldsIn(secret)
+  }
+}

@@ -1,0 +1,48 @@
+// Makes a backup in a folder or bucket, with the data of volumes if that is asked for: first their copies, then the marks that hold
+// these, and last the file that names them. So whatever file is there has all that it names.
+import { copiesLevel } from '../../objects/volumes/copies/settings.ts'
+import { agreedLevel } from '../../peer/writes/feature-levels.ts'
+import type { StateReader } from '../../store/types.ts'
+import { volumesTooEarly } from '../errors.ts'
+import { checkPassphrase } from '../file/sealing.ts'
+import type { BackupVolume } from '../file/types.ts'
+import { saveMark } from '../places/marks.ts'
+import { backupName, clusterPrefix } from '../places/names.ts'
+import type { Place } from '../places/types.ts'
+import { type SavingParts, saveVolumes, type VolumesOrder } from './saving-volumes.ts'
+import { type Sealed, takeBackup, type Taken, type TakingParts } from './taking.ts'
+
+/** A backup that is there, and was read back. */
+export interface Saved {
+  readonly name: string
+  readonly savedMs: number
+  readonly sizeBytes: number
+  readonly head: Taken['head']
+  /** Undefined if none were asked for. */
+  readonly volumes: readonly BackupVolume[] | undefined
+}
+
+/** Throws SHOAL_VOLUMES_TOO_EARLY while a peer of the cluster would neither copy nor fill a volume. */
+export function checkVolumesLevel(store: StateReader): void {
+  if (agreedLevel(store) < copiesLevel) throw volumesTooEarly.make({ level: agreedLevel(store), needed: copiesLevel })
+}
+
+/** Saves the objects alone. Throws as `takeBackup`, and SHOAL_BACKUP_PLACE_FAILED. */
+export async function saveObjects(parts: TakingParts, place: Place, sealed: Sealed | undefined): Promise<Saved> {
+  const savedMs = parts.clock.wallMs()
+  const name = backupName(parts.peer.identity.file.cluster, savedMs)
+  const { head, content } = await takeBackup(parts, sealed)
+  for (const { copy } of sealed?.volumes ?? []) {
+    if (copy !== undefined) await saveMark(place, { backup: name, repository: copy.repository, snapshot: copy.id })
+  }
+  return { name, savedMs, head, sizeBytes: await place.save(name, content), volumes: sealed?.volumes }
+}
+
+/** Saves volumes and objects. A volume that cannot be saved is named in the answer, and keeps nothing else from it. */
+export async function saveWithVolumes(parts: TakingParts & SavingParts, place: Place, sealed: Sealed, order: VolumesOrder): Promise<Saved> {
+  checkVolumesLevel(parts.store)
+  checkPassphrase(sealed.passphrase)
+  // No Pod is frozen for a place that is not there.
+  await place.list(clusterPrefix(parts.peer.identity.file.cluster))
+  return saveObjects(parts, place, { ...sealed, volumes: await saveVolumes(parts, place, order) })
+}

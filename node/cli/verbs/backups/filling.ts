@@ -1,0 +1,37 @@
+// `shoal restore` ends when the claims have their data, not when they were promised it. The peers go on without the command.
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { FillingVolume } from '../../../base/control.ts'
+import { askDaemon } from '../../target.ts'
+import type { CliContext, Flags } from '../../verb.ts'
+
+const lookMs = 500
+/** A claim whose Pod has found no machine after so long waits for something that people have to do, such as adding one. */
+const placingMs = 60_000
+
+/** Why the command waits for a claim no longer; undefined while it does. Pure. */
+export function whyLeft({ claim, peer, failure }: FillingVolume, waitedMs: number): string | undefined {
+  if (failure !== undefined) return `${claim} does not have its data, and ${peer} keeps trying. ${failure}`
+  if (peer !== undefined || waitedMs < placingMs) return undefined
+  return `${claim} gets its data when its Pod has a machine; \`shoal why\` says what that waits for. Keep the backup where it is until then`
+}
+
+/** Waits for these claims, and says what became of each; answers whether none has failed. */
+export async function awaitData(context: CliContext, flags: Flags, claims: readonly string[]): Promise<boolean> {
+  const awaited = new Set(claims)
+  const startMs = performance.now()
+  let isWell = true
+  if (awaited.size > 0) context.out('The volumes are being filled, and their Pods wait for that. It goes on if you end this command.')
+  while (awaited.size > 0) {
+    const filling = await askDaemon<readonly FillingVolume[]>(context, flags, { path: '/restore/volumes' })
+    for (const claim of awaited) {
+      const volume = filling.find((one) => one.claim === claim)
+      const said = volume === undefined ? `${claim} has its data` : whyLeft(volume, performance.now() - startMs)
+      if (said === undefined) continue
+      context.out(said)
+      awaited.delete(claim)
+      isWell &&= volume?.failure === undefined
+    }
+    if (awaited.size > 0) await sleep(lookMs)
+  }
+  return isWell
+}

@@ -1,0 +1,203 @@
+// Backups with volumes, between APIs in this process: what is asked of volumes, what a backup says of them, and what a restore makes of
+// that. The test answers in the place of the volumes' peers; test/e2e/unattended has the real ones.
+import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { dataMissing, volumesTooEarly } from '../../../../node/backup/errors.ts'
+import { marksAt } from '../../../../node/backup/places/marks.ts'
+import { FolderPlace } from '../../../../node/backup/places/folder.ts'
+import { claimNamed, subjectsIn, volumesNamed } from '../../../../node/backup/state/objects.ts'
+import { type RestoreWish, restoreBackup, type RestoringParts } from '../../../../node/backup/state/restoring.ts'
+import { type Saved, saveWithVolumes } from '../../../../node/backup/state/saving.ts'
+import type { TakingParts } from '../../../../node/backup/state/taking.ts'
+import { tidyPlaceholders, tidyPlaces, tidyRequests } from '../../../../node/backup/state/tidying.ts'
+import { lacksOf } from '../../../../node/backup/volumes/saving.ts'
+import type { RestoreReport } from '../../../../node/base/control.ts'
+import { createClient } from '../../../../node/client/client.ts'
+import { namespaces, nodes, persistentVolumeClaims, persistentVolumes, pods, secrets, serviceAccounts } from '../../../../node/client/resource-types.ts'
+import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
+import { bindCompleted, provisionedBy, selectedNode } from '../../../../node/objects/volumes/annotations.ts'
+import { ownProvisioner } from '../../../../node/objects/volumes/classes.ts'
+import { assignmentAnnotation } from '../../../../node/objects/volumes/copies/assignment.ts'
+import { sourcesOf } from '../../../../node/objects/volumes/copies/copies.ts'
+import { bucketHolder, keySecretName, keySecretType } from '../../../../node/objects/volumes/copies/names.ts'
+import { recordAnnotation } from '../../../../node/objects/volumes/copies/record.ts'
+import { requestsOf, tagOf } from '../../../../node/objects/volumes/copies/requests.ts'
+import { storedText } from '../../../../node/objects/volumes/copies/stored.ts'
+import { awaitedBy, isFilledOnlyIfMissing } from '../../../../node/objects/volumes/restoring.ts'
+import { putJson } from '../../../../node/peer/records.ts'
+import { systemClock } from '../../../../node/platform/clock.ts'
+import { featureLevelKey } from '../../../../protocol/state/rows.ts'
+import { ApiFixture } from '../../../support/api-fixture.ts'
+import { bytesOf } from '../../../support/buckets/suite.ts'
+import { eventually } from '../../../support/eventually.ts'
+import { onNode } from '../../../support/volume-fixtures.ts'
+
+const passphrase = 'four words that nobody says'
+const at = '2026-01-02T03:04:05Z'
+const later = '2026-01-02T09:00:00Z'
+const place = new FolderPlace(mkdtempSync(join(tmpdir(), 'shoal-volumes-')))
+
+/** Each claim has a digit, of which the ids of its key and its snapshot are made. */
+const digits = { orders: '1', photos: '2', logs: '3', mail: '4' } as const
+type Name = keyof typeof digits
+const keyOf = (name: Name): string => digits[name].repeat(16)
+const repositoryOf = (name: Name): string => `${keyOf(name)}-1-0`
+const snapshotOf = (name: Name): string => digits[name].repeat(12)
+const newer = 'f'.repeat(64)
+
+class Site {
+  readonly api: ApiFixture
+  readonly parts: RestoringParts & TakingParts
+
+  private constructor(api: ApiFixture, cluster: string) {
+    const dataKey = Buffer.alloc(32, 7)
+    const keys = { dataKey: () => dataKey, dataKeys: () => ({ key: dataKey, earlier: undefined, generation: 0 }) }
+    const peer = { identity: { file: { cluster } }, keys, agreed: api.agreed, peers: () => [] }
+    const listSnapshots = async () => [{ id: snapshotOf('photos'), at }, { id: newer, at: later }]
+    const parts = { store: api.agreed.store, peer, client: createClient(api.transport()), clock: systemClock(), name: 'here', listSnapshots }
+    this.api = api
+    this.parts = parts as unknown as RestoringParts & TakingParts
+  }
+
+  static async start(cluster: string, ...machines: readonly string[]): Promise<Site> {
+    const site = new Site(await ApiFixture.start(), cluster)
+    await site.setLevel(8)
+    for (const name of machines) await site.parts.client.resource(nodes).create({ metadata: { name } })
+    return site
+  }
+
+  async setLevel(level: number): Promise<void> {
+    await this.api.agreed.commit({ conditions: [], writes: [putJson(featureLevelKey, level)] })
+  }
+
+  async addClaim(name: Name, machine: string): Promise<void> {
+    const { client } = this.parts
+    const size = { accessModes: ['ReadWriteOnce'], storageClassName: 'local-path' }
+    const { metadata: { uid } } = await client.resource(persistentVolumeClaims).create({
+      metadata: { namespace: 'shop', name, annotations: { [bindCompleted]: 'yes', [selectedNode]: machine } },
+      spec: { ...size, volumeName: `pvc-${name}`, resources: { requests: { storage: '1Mi' } } },
+    })
+    const assignment = storedText({ key: keyOf(name), holders: name === 'photos' ? [bucketHolder] : [] })
+    await client.resource(persistentVolumes).create({
+      metadata: { name: `pvc-${name}`, annotations: { [provisionedBy]: ownProvisioner, [assignmentAnnotation]: assignment } },
+      spec: {
+        ...size, capacity: { storage: '1Mi' }, local: { path: '/volumes' }, nodeAffinity: onNode(machine), persistentVolumeReclaimPolicy: 'Delete',
+        claimRef: { namespace: 'shop', name, uid },
+      },
+    })
+    await client.resource(secrets).create({ metadata: { namespace: 'kube-system', name: keySecretName(keyOf(name)) }, type: keySecretType, stringData: { password: name } })
+  }
+
+  /** The claim's volume, or its placeholder. */
+  volumeOf(name: Name): PersistentVolume {
+    const found = subjectsIn(this.parts.store).find(({ claim }) => claim === `shop/${name}`)
+    ok(found !== undefined)
+    return found.volume
+  }
+
+  /** As the volume's peer records a copy; `tags` are the requests that it answers. */
+  async record(name: Name, tags: readonly string[]): Promise<void> {
+    const snapshots = [{ id: snapshotOf(name), round: 1, at, bytes: 7, tags }]
+    const record = storedText({ round: 1, repositories: [{ holder: bucketHolder, name: repositoryOf(name), snapshots }] })
+    await this.parts.client.resource(persistentVolumes).patch(`pvc-${name}`, undefined, { metadata: { annotations: { [recordAnnotation]: record } } })
+  }
+
+  async answer(name: Name): Promise<void> {
+    await this.record(name, [tagOf(await eventually('a request', () => requestsOf(this.volumeOf(name))[0]))])
+  }
+
+  save(): Promise<Saved> {
+    return saveWithVolumes(this.parts, place, { passphrase, withKeys: false }, { by: 'backup', to: bucketHolder, patienceMs: 0, timeoutMs: 60_000 })
+  }
+
+  async restore({ name }: Saved, wish: Partial<RestoreWish> = {}): Promise<RestoreReport> {
+    const usual = { isTrial: false, mayChange: true, withoutSecrets: false, takesKeys: false, passphrase, source: { to: place.address } }
+    return restoreBackup(this.parts, await place.open(name), { ...usual, ...wish })
+  }
+}
+
+describe('backup / state / volumes', () => {
+  let old: Site
+  let fresh: Site
+  let saved: Saved
+  before(async () => {
+    old = await Site.start('old', 'alpha', 'beta')
+    const { client } = old.parts
+    await client.resource(namespaces).create({ metadata: { name: 'shop' } })
+    await client.resource(serviceAccounts).create({ metadata: { namespace: 'shop', name: 'default' } })
+    for (const [name, machine] of [['orders', 'alpha'], ['photos', 'beta'], ['logs', 'gone'], ['mail', 'alpha']] as const) await old.addClaim(name, machine)
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'orders' } }]
+    await client.resource(pods).create({ metadata: { namespace: 'shop', name: 'database' }, spec: { containers: [{ name: 'main', image: 'busybox' }], volumes } })
+    // The peer of `mail` writes into a folder of that name which is not this one.
+    for (const name of ['orders', 'photos', 'logs'] as const) await place.save(`volumes/${repositoryOf(name)}/snapshots/${snapshotOf(name)}0000`, bytesOf('x'))
+    await old.record('logs', ['backup/earlier'])
+    const saving = old.save()
+    for (const name of ['orders', 'photos', 'mail'] as const) await old.answer(name)
+    saved = await saving
+  })
+  beforeEach(async () => {
+    fresh = await Site.start('new', 'here', 'beta')
+  })
+  afterEach(() => fresh.api.stop())
+  after(async () => {
+    await old.api.stop()
+    rmSync(place.address, { recursive: true })
+  })
+
+  it('says which volumes it has and which it lacks, and holds the last copy of one whose machine is gone', async () => {
+    deepEqual(saved.head.volumes, { saved: 2, lacking: 2 })
+    deepEqual(lacksOf(saved.volumes ?? []), [
+      `shop/logs (its peer gone is gone; it has the copy of ${at})`,
+      'shop/mail (its copy is not where this peer looks: a folder must be the same share on all full peers; there is no earlier copy)',
+    ])
+    deepEqual((await marksAt(place)).map(({ backup, snapshot }) => [backup, snapshot]), (['orders', 'photos', 'logs'] as const).map((name) => [saved.name, snapshotOf(name)]))
+  })
+
+  it('is refused while a peer runs an older Shoal', async () => {
+    await fresh.setLevel(7)
+    await rejects(fresh.save(), volumesTooEarly.is)
+  })
+
+  it('changes nothing if a claim would begin empty, unless that is wished', async () => {
+    await rejects(fresh.restore(saved), (error) => dataMissing.is(error) && /shop\/mail is not found: the backup lacks it/.test(error.message))
+    await rejects(fresh.restore(saved, { source: undefined }), (error) => dataMissing.is(error) && /and 3 more .* a pipe/.test(error.message))
+    deepEqual(subjectsIn(fresh.parts.store), [])
+  })
+
+  it('brings the claims of one namespace with what fills them, and tidies up after that', async () => {
+    const report = await fresh.restore(saved, { namespace: 'shop', withoutVolumes: true, wantsNewest: true })
+    const { store, client } = fresh.parts
+    deepEqual(report.volumes, [{ claim: 'shop/logs', at, lack: 'its peer gone is gone' }, { claim: 'shop/orders', at, lack: undefined }, { claim: 'shop/photos', at: later, lack: undefined }])
+    match(report.notes.join('\n'), /shop\/mail begins empty: the backup lacks it/)
+    deepEqual((['orders', 'photos'] as const).map((name) => sourcesOf(fresh.volumeOf(name))[0]?.id), [snapshotOf('orders'), newer])
+    // The Pod chooses the machine; a claim without one is filled at once.
+    deepEqual(['orders', 'logs'].map((name) => claimNamed(store, `shop/${name}`)?.metadata.annotations?.[selectedNode]), [undefined, 'here'])
+    const photos = fresh.volumeOf('photos')
+    deepEqual([photos.metadata.name, isFilledOnlyIfMissing(photos), photos.metadata.annotations?.[assignmentAnnotation], requestsOf(photos)], ['pvc-photos', true, undefined, []])
+    const secretNames = async (): Promise<string> => (await client.resource(secrets).list({ namespace: 'kube-system' })).items.map(({ metadata }) => metadata.name?.slice(0, 12)).join()
+    match(await secretNames(), /^shoal-place-.*,volume-key-1,volume-key-2,volume-key-3$/)
+
+    await client.resource(persistentVolumeClaims).patch('orders', 'shop', { metadata: { annotations: { [bindCompleted]: 'yes' } }, spec: { volumeName: 'pvc-filled' } })
+    await tidyPlaceholders(fresh.parts)
+    const waiting = volumesNamed(store, 'restore-').filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+    deepEqual([waiting.map(({ spec }) => spec?.claimRef?.name), awaitedBy(claimNamed(store, 'shop/orders') ?? { metadata: {} })], [['logs'], undefined])
+    await tidyPlaces(fresh.parts, await tidyPlaces(fresh.parts, []))
+    match(await secretNames(), /^shoal-place-/)
+  })
+
+  it('leaves living data alone, and says so', async () => {
+    const before = subjectsIn(old.parts.store)
+    const report = await old.restore(saved, { namespace: 'shop' })
+    deepEqual([report.volumes, subjectsIn(old.parts.store)], [[], before])
+    match(report.notes.join('\n'), /shop\/orders is there, and keeps its data/)
+  })
+
+  it('withdraws its requests when the schedule saves no volumes any more', async () => {
+    await tidyRequests(old.parts, true)
+    equal(requestsOf(old.volumeOf('orders')).length, 1)
+    await tidyRequests(old.parts, false)
+    deepEqual(volumesNamed(old.parts.store).flatMap(requestsOf), [])
+  })
+})
