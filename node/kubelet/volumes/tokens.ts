@@ -1,5 +1,6 @@
 // Service account tokens for projected volumes: asked of the API, kept until most of their life is over, then renewed.
 // Without a majority the old token stays in place as long as it lives. Tokens are kept in memory and in the volume only.
+import { isAhead } from '../../base/ahead.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Pod, ServiceAccountTokenProjection } from '../../objects/generated/core-v1.ts'
 import type { Transport } from '../../client/types.ts'
@@ -10,6 +11,7 @@ type TokenWish = Pick<ServiceAccountTokenProjection, 'audience' | 'expirationSec
 
 interface HeldToken {
   readonly token: string
+  readonly madeMs: number
   readonly renewAtMs: number
   readonly expiresMs: number
 }
@@ -39,7 +41,8 @@ export class TokenKeeper {
     const key = `${uid}/${projection.audience ?? ''}/${projection.expirationSeconds ?? 0}`
     const held = this.#held.get(key)
     const nowMs = this.#clock.wallMs()
-    if (held !== undefined && nowMs < held.renewAtMs) return held
+    // One that was made while the time was ahead is not valid yet.
+    if (held !== undefined && nowMs < held.renewAtMs && !isAhead(held.madeMs, nowMs)) return held
     try {
       const fresh = await this.#request(pod, projection)
       this.#held.set(key, fresh)
@@ -80,6 +83,6 @@ export class TokenKeeper {
     const nowMs = this.#clock.wallMs()
     const expires = Date.parse(answer.status?.expirationTimestamp ?? '')
     const expiresMs = Number.isNaN(expires) ? nowMs + seconds * 1000 : expires
-    return { token: answer.status?.token ?? '', expiresMs, renewAtMs: nowMs + (expiresMs - nowMs) * tokenRenewShare }
+    return { token: answer.status?.token ?? '', expiresMs, madeMs: nowMs, renewAtMs: nowMs + (expiresMs - nowMs) * tokenRenewShare }
   }
 }

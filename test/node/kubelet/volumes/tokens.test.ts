@@ -1,5 +1,5 @@
 // Service account tokens: kept, renewed, and good as long as they live when nobody can issue new ones.
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { deepEqual, equal, notEqual, rejects } from 'node:assert/strict'
 import type { ApiRequest, Transport } from '../../../../node/client/types.ts'
 import { TokenKeeper } from '../../../../node/kubelet/volumes/tokens.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
@@ -39,6 +39,12 @@ describe('kubelet / volumes / tokens', () => {
     clock.advance(200_000)
     await rejects(keeper.token(pod, projection), /no majority/)
     isCutOff = false
+  })
+  it('renews one that was made while the time was ahead', async () => {
+    clock.jump(100 * 86_400_000)
+    const early = await keeper.token(pod, projection)
+    clock.jump(-100 * 86_400_000)
+    notEqual(await keeper.token(pod, projection), early)
   })
   it('forgets the tokens of a Pod', async () => {
     await keeper.token(pod, projection)
