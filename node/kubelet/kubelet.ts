@@ -159,7 +159,7 @@ class NodeKubelet implements Kubelet {
     const allocatedPod = (pod: Pod): Pod => this.#allocations.allocatedPod(pod)
     this.instants = new Instants({
       ...deps, client: this.#client, recorder: this.#recorder, ready: () => this.#volumes.ready(), groupOf: (pod) => this.#cgroups.groupOf(pod),
-      pods: () => this.#pods.whenSynced().then(() => [...this.#workers.values()].map(({ pod }) => pod)),
+      pods: () => this.#pods.whenSynced().then(() => [...this.#workers.values()].map(({ pod }) => pod)), node, makeRoom: () => this.makeRoom(),
     }, options)
     this.#volumes = new Volumes({ ...deps, instants: this.instants, recorder: this.#recorder, tokens: this.#tokens, csi: this.#csi, node }, {
       ...options, podsDirectory,

@@ -8,7 +8,7 @@ import { createClient } from '../../../node/client/client.ts'
 import type { ExecResult, RuntimeContainer } from '../../../node/kubelet/runtime/types.ts'
 import { Instants } from '../../../node/kubelet/volumes/instant/instants.ts'
 import { ReadyVolumes } from '../../../node/kubelet/volumes/ready-volumes.ts'
-import type { Pod } from '../../../node/objects/generated/core-v1.ts'
+import type { Node, Pod } from '../../../node/objects/generated/core-v1.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { killGroup } from '../../../node/platform/dialogue.ts'
 import { FakeApi } from '../fake-api.ts'
@@ -30,6 +30,9 @@ export class InstantBench {
   readonly events: string[] = []
   /** What a hook comes to. */
   exec: (containerId: string, command: readonly string[]) => Promise<ExecResult> = () => Promise.resolve({ exitCode: 0, stdout: Buffer.of(), stderr: Buffer.of() })
+  /** What `withRoom` finds. */
+  node: Node | undefined
+  makeRoom = (): Promise<boolean> => Promise.resolve(false)
   ready = new ReadyVolumes()
   instants: Instants
   readonly #pods = new Map<string, BenchPod>()
@@ -76,6 +79,7 @@ export class InstantBench {
     return new Instants({
       clock: systemClock(), logger: silentLogger, client: createClient(this.api),
       recorder: { event: (_about, _type, reason, message) => void this.events.push(`${reason}: ${message}`) },
+      node: () => this.node, makeRoom: () => this.makeRoom(),
       ready: () => this.ready,
       pods: () => Promise.resolve([...this.#pods.values()].map(({ pod }) => pod)),
       groupOf: (pod) => Promise.resolve(this.#pods.get(pod.metadata.uid ?? '')?.group),

@@ -16,13 +16,14 @@ import { InOrder } from '../../in-order.ts'
 import { noInstant } from './errors.ts'
 import { Freezer, type FrozenWork, type Standstill } from './freezing/freezer.ts'
 import { saidMostChars } from './limits.ts'
+import { type RoomDeps, withRoom } from './room.ts'
 import { instantFolders, instantNotes, instantStamps } from './staging/places.ts'
 import { checkRsync, Staging } from './staging/staging.ts'
 import { canSnapshot, lacksSubvolume, makeSnapshot, makeVolumeFolder, removeVolumeFolder } from './subvolumes.ts'
 import type { Instant, InstantWish, VolumeInstants } from './types.ts'
 import { type OwnVolume, podsToFreeze, runVolumeHook, type UsersDeps } from './volume-users.ts'
 
-export interface InstantsDeps extends UsersDeps {
+export interface InstantsDeps extends UsersDeps, RoomDeps {
   readonly clock: Pick<Clock, 'wallMs' | 'bootMs'>
   readonly logger: Logger
   readonly recorder: EventRecorder
@@ -158,8 +159,9 @@ export class Instants implements VolumeInstants {
     }
     if (!found.isDirectory()) throw pathFailed.make({ path: places.folder, reason: 'it is no folder: mount a disk there in place of a link to it' })
     if (wish.hook !== undefined) await unlessAborted(runVolumeHook(this.#deps, this.freezer, places, wish.hook), signal)
-    const standstill = await canSnapshot(places.folder) ? await this.#snapshot(places, signal) : await this.#stage(places, wish, signal)
-    return { folder: places.instant, ...standstill }
+    if (await canSnapshot(places.folder)) return { folder: places.instant, ...await this.#snapshot(places, signal) }
+    const stage = (): Promise<Standstill> => this.#stage(places, wish, signal)
+    return { folder: places.instant, ...await (wish.acceptsLive === true ? stage() : withRoom(this.#deps, stage)) }
   }
 
   async #snapshot(places: Places, signal: AbortSignal): Promise<Standstill> {

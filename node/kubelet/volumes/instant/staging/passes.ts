@@ -162,7 +162,9 @@ export class Passes {
     const { bsize, bavail, blocks, ffree, files } = statfsSync('.')
     const remedy = `${spareDiskShare * 100} % of it stay free: make room, or keep volumes on btrfs or XFS, which need no second copy`
     if (bytes > allowance(bavail, blocks) * bsize) {
-      throw this.#refusal('room', `its staging folder needs ${Math.ceil(bytes / mebibyte)} MiB more, the disk has ${Math.floor((bavail * bsize) / mebibyte)} MiB, and ${remedy}`)
+      const [needed, free] = [Math.ceil(bytes / mebibyte), Math.floor((bavail * bsize) / mebibyte)]
+      const reason = `its staging folder needs ${needed} MiB more, the disk has ${free} MiB, and ${remedy}`
+      throw noInstant.make({ volume: this.#volume, obstacle: 'room', reason, lackingBytes: bytes - (bavail - blocks * spareDiskShare) * bsize })
     }
     // btrfs counts none.
     if (files > 0 && inodes > allowance(ffree, files)) {

@@ -3,14 +3,16 @@
 import { createInterface } from 'node:readline'
 import { messageOf } from '../../../../base/errors.ts'
 import { failureCode } from '../../../../platform/failures.ts'
-import { noInstant, type Obstacle } from '../errors.ts'
+import { type InstantRefusal, noInstant } from '../errors.ts'
 import { Passes, type PassReport } from './passes.ts'
 
+/** A pass while the Pods run, the one while they are frozen, and the writing of the notes. */
 export type Step = 'live' | 'last' | 'note'
 
+/** What came of a step. */
 export interface Answer {
   readonly report?: PassReport
-  readonly refusal?: { readonly obstacle: Obstacle; readonly reason: string }
+  readonly refusal?: InstantRefusal
 }
 
 const [volume = ''] = process.argv.slice(2)
@@ -24,7 +26,7 @@ function answer(step: string): Answer {
     return {}
   } catch (error) {
     if (noInstant.is(error)) return { refusal: error.details }
-    return { refusal: { obstacle: failureCode(error) === 'ENOSPC' ? 'room' : 'other', reason: messageOf(error) } }
+    return { refusal: { volume, obstacle: failureCode(error) === 'ENOSPC' ? 'room' : 'other', reason: messageOf(error) } }
   }
 }
 

@@ -78,7 +78,7 @@ export class Staging {
     const { kind, text } = await this.#program.ask(`${step}\n`, undefined, signal)
     if (kind !== 'answer') throw this.#refusal('other', text.trim().slice(-saidMostChars) || 'the program that copies it was ended')
     const answer: Answer = JSON.parse(text.slice(text.lastIndexOf('\n')))
-    if (answer.refusal !== undefined) throw this.#refusal(answer.refusal.obstacle, answer.refusal.reason)
+    if (answer.refusal !== undefined) throw noInstant.make(answer.refusal)
     return answer
   }
 

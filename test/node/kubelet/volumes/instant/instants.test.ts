@@ -3,11 +3,14 @@
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runtimeError } from '../../../../../node/kubelet/errors.ts'
 import type { InstantWish } from '../../../../../node/kubelet/volumes/instant/types.ts'
 import { removeFolder } from '../../../../../node/kubelet/volumes/mount-table.ts'
+import type { Node } from '../../../../../node/objects/generated/core-v1.ts'
+import { folderReportAnnotation, folderReportText } from '../../../../../node/objects/volumes/deleted.ts'
 import { eventually } from '../../../../support/eventually.ts'
 import { InstantBench } from '../../../../support/instant/bench.ts'
 import { agreedCount, writer } from '../../../../support/instant/counters.ts'
@@ -94,6 +97,23 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
     deepEqual(kept(), [])
     equal(await seen((instant) => instant, { acceptsLive: true }), volume)
     match(bench.events.join(), /^NotOneInstant: its files are read one after the other, .* needs 5 MiB more/)
+  })
+
+  it('take the room of deleted volumes, but only if that is enough', async () => {
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=10m', 'tmpfs', bench.volumesDirectory])
+    mkdirSync(volume)
+    const deleted = join(bench.volumesDirectory, 'deleted')
+    for (const file of [join(volume, 'large'), deleted]) writeFileSync(file, Buffer.alloc(3 * 1024 * 1024, 1))
+    bench.makeRoom = () => rm(deleted).then(() => true)
+    const keeping = (bytes: number): Node => {
+      const report = folderReportText({ sizes: new Map([['old', bytes]]), deleted: [{ volume: 'old', claim: 'default/old', deletedMs: 1 }], journalSinceMs: undefined })
+      return { metadata: { annotations: { [folderReportAnnotation]: report ?? '' } } }
+    }
+    bench.node = keeping(4096)
+    await rejects(seen(namesIn), /needs 3 MiB more/)
+    equal(existsSync(deleted), true)
+    bench.node = keeping(3 * 1024 * 1024)
+    deepEqual([await seen(namesIn), existsSync(deleted)], [['large'], false])
   })
 
   it('name the package of a machine without rsync, where snapshots are made as before', async () => {
