@@ -11,7 +11,7 @@ import { Holders, type HoldersDeps } from './holding/holders.ts'
 import { Repositories } from './repositories.ts'
 import { Copier } from './rounds/copier.ts'
 import { fingerprintOf } from './rounds/fingerprint.ts'
-import type { RoundDeps } from './rounds/round.ts'
+import type { RoundDeps } from './rounds/types.ts'
 
 export interface StationDeps extends HoldersDeps, Omit<RoundDeps, 'repositories' | 'fingerprint'> {
   readonly volumes: Informer<PersistentVolume>

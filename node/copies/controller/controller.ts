@@ -10,6 +10,7 @@ import { type ControllerFactory, type KeySink, settled } from '../../controllers
 import { levelLookMs } from '../../controllers/limits.ts'
 import type { Node, PersistentVolume, Secret } from '../../objects/generated/core-v1.ts'
 import { assignmentAnnotation, assignmentOf, receiversOf } from '../../objects/volumes/copies/assignment.ts'
+import { isToBeFilled, sourcesOf } from '../../objects/volumes/copies/copies.ts'
 import { bucketHolder, copiesNamespace, keyField, keySecretName, keySecretType, placeSecretOf } from '../../objects/volumes/copies/names.ts'
 import { recordOf } from '../../objects/volumes/copies/record.ts'
 import { copiesLevel } from '../../objects/volumes/copies/settings.ts'
@@ -65,6 +66,7 @@ export const copiesController = (parts: CopiesParts): ControllerFactory => (deps
     return together(
       volumes.onChange(({ kind, object, previous }) => {
         add(object)
+        if (isToBeFilled(object) || (previous !== undefined && isToBeFilled(previous))) addAssigned()
         const isDropped = previous !== undefined && repositoryNames(previous).some((name) => !repositoryNames(object).includes(name))
         if (kind === 'deleted' || isDropped) sink.add(sweepKey)
       }),
@@ -104,6 +106,7 @@ export const copiesController = (parts: CopiesParts): ControllerFactory => (deps
       load: (node) => volumes.cache.list().filter((other) => other !== volume && assignmentOf(other)?.holders.includes(node)).length,
       hasBucket: hasPlace(bucketHolder),
       key: madeKey ?? (key !== undefined && secretNamed(keySecretName(key)) !== undefined ? key : undefined),
+      sources: volumes.cache.list().filter(isToBeFilled).flatMap(sourcesOf),
       nowMs: clock.wallMs(),
     })
     if (plan.kind === 'nothing') return settled

@@ -5,8 +5,8 @@ import type { StorageClass } from '../../objects/generated/storage-v1.ts'
 import { timeMs } from '../../objects/times.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { assignmentAnnotation, assignmentOf, type CopyAssignment } from '../../objects/volumes/copies/assignment.ts'
-import { fillAnnotation, isToBeFilled, newestCopy, ownCopiesOf } from '../../objects/volumes/copies/copies.ts'
-import { bucketHolder } from '../../objects/volumes/copies/names.ts'
+import { type Copy, fillAnnotation, isToBeFilled, newestCopy, ownCopiesOf } from '../../objects/volumes/copies/copies.ts'
+import { bucketHolder, keyOfRepository } from '../../objects/volumes/copies/names.ts'
 import { recordAnnotation, recordOf } from '../../objects/volumes/copies/record.ts'
 import { requestsOf } from '../../objects/volumes/copies/requests.ts'
 import { type CopySettings, hookIn, settingNames, settingsIn, type WrittenSettings } from '../../objects/volumes/copies/settings.ts'
@@ -28,6 +28,8 @@ export interface AssignmentView {
   readonly hasBucket: boolean
   /** The volume's key, if it has one whose Secret is there. */
   readonly key: string | undefined
+  /** The copies that volumes are being filled from. */
+  readonly sources: readonly Copy[]
   readonly nowMs: number
 }
 
@@ -107,6 +109,7 @@ export function planAssignment(view: AssignmentView): AssignmentPlan {
   if (key === undefined) return { kind: 'key' }
   // A hook is for requested copies as well.
   const rounds = settings === undefined ? { holders: [], hook: hookIn(ofClass, claim.metadata.annotations) } : roundsOf(view, settings, before)
-  const assignment: CopyAssignment = { key, ...rounds, ofClass, requests }
+  const pinned = view.sources.filter(({ repository }) => keyOfRepository(repository) === key).map(({ id }) => id)
+  const assignment: CopyAssignment = { key, ...rounds, ofClass, requests, pinned: pinned.length === 0 ? undefined : pinned }
   return annotating(volume, { ...sources, [assignmentAnnotation]: storedText(assignment) })
 }

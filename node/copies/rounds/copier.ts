@@ -8,7 +8,8 @@ import { homeOf } from '../../objects/volumes/matching.ts'
 import { isToBeCopied } from '../../objects/volumes/snapshots.ts'
 import { retryFirstMs, retryMostMs, roundsAtOnce, roundsCapacity } from '../limits.ts'
 import { type Attempt, planRound, type RoundPlan } from './plan.ts'
-import { isCopiedOften, type Learnt, Round, type RoundDeps } from './round.ts'
+import { isCopiedOften, Round } from './round.ts'
+import type { Learnt, RoundDeps } from './types.ts'
 
 export interface CopierDeps extends RoundDeps {
   /** This machine's Node. */

@@ -56,7 +56,7 @@ export function tidied(record: CopyRecord, assignment: CopyAssignment, nowMs: nu
   function thinnedOut(repository: Repository): Repository {
     const hasGotOne = repository.snapshots.at(-1)?.round === record.round
     const getsRounds = assignment.holders.includes(repository.holder)
-    return hasGotOne ? { ...repository, snapshots: thinned(repository.snapshots, assignment.requests, getsRounds) } : repository
+    return hasGotOne ? { ...repository, snapshots: thinned(repository.snapshots, assignment, getsRounds) } : repository
   }
 
   function stays({ holder, damage, snapshots, retiredAt }: Repository, index: number): boolean {

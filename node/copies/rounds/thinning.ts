@@ -1,8 +1,8 @@
 // Which snapshots of a repository are kept. It counts periods that have a copy, and goes by the order of rounds, so neither a long pause nor a
 // clock that jumps takes them all. Pure.
 import { timeMs } from '../../objects/times.ts'
+import type { CopyAssignment } from '../../objects/volumes/copies/assignment.ts'
 import type { Snapshot } from '../../objects/volumes/copies/record.ts'
-import type { CopyRequest } from '../../objects/volumes/copies/requests.ts'
 import { cutBackSnapshots, keptBeforeShrinkingMs, keptLast, keptPeriods } from '../limits.ts'
 
 const atMs = ({ at }: Snapshot): number => timeMs(at) ?? 0
@@ -22,26 +22,30 @@ export function beforeShrinking(snapshots: readonly Snapshot[]): Snapshot | unde
   return isKept ? larger : undefined
 }
 
-function requested(newestFirst: readonly Snapshot[], requests: readonly CopyRequest[]): readonly Snapshot[] {
+/** Who else needs snapshots. */
+type Needs = Pick<CopyAssignment, 'requests' | 'pinned'>
+
+function needed(newestFirst: readonly Snapshot[], { requests, pinned = [] }: Needs): readonly Snapshot[] {
   const isFor = (by: string) => ({ tags = [] }: Snapshot): boolean => tags.some((tag) => tag.startsWith(`${by}/`))
-  return requests.flatMap(({ by, keep = 1 }) => newestFirst.filter(isFor(by)).slice(0, keep))
+  const requested = requests.flatMap(({ by, keep = 1 }) => newestFirst.filter(isFor(by)).slice(0, keep))
+  return [...requested, ...newestFirst.filter(({ id }) => pinned.includes(id))]
 }
 
 /** The snapshots that stay, oldest first as they are given. A holder that gets no rounds keeps only what was requested. */
-export function thinned(snapshots: readonly Snapshot[], requests: readonly CopyRequest[], getsRounds: boolean): readonly Snapshot[] {
+export function thinned(snapshots: readonly Snapshot[], needs: Needs, getsRounds: boolean): readonly Snapshot[] {
   const newestFirst = snapshots.toReversed()
   const regular = [
     ...newestFirst.slice(0, keptLast),
     ...keptPeriods.flatMap(({ periodMs, count }) => lastOfPeriods(newestFirst, periodMs, count)),
     beforeShrinking(snapshots),
   ]
-  const kept = new Set([newestFirst[0], ...requested(newestFirst, requests), ...(getsRounds ? regular : [])])
+  const kept = new Set([newestFirst[0], ...needed(newestFirst, needs), ...(getsRounds ? regular : [])])
   return snapshots.filter((snapshot) => kept.has(snapshot))
 }
 
 /** Without some of the oldest, for a holder that has no room: a new copy is worth more than they are. */
-export function cutBack(snapshots: readonly Snapshot[], requests: readonly CopyRequest[]): readonly Snapshot[] {
-  const kept = new Set([...snapshots.slice(-keptLast), ...requested(snapshots.toReversed(), requests), beforeShrinking(snapshots)])
+export function cutBack(snapshots: readonly Snapshot[], needs: Needs): readonly Snapshot[] {
+  const kept = new Set([...snapshots.slice(-keptLast), ...needed(snapshots.toReversed(), needs), beforeShrinking(snapshots)])
   const given = snapshots.filter((snapshot) => !kept.has(snapshot)).slice(0, cutBackSnapshots)
   return snapshots.filter((snapshot) => !given.includes(snapshot))
 }

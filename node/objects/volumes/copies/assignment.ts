@@ -26,6 +26,8 @@ export interface CopyAssignment {
   /** What its class has said. That holds on if the class is deleted. */
   readonly ofClass?: WrittenSettings | undefined
   readonly requests: readonly CopyRequest[]
+  /** The snapshots that another volume is being filled from. */
+  readonly pinned?: readonly string[] | undefined
   /** Why it has fewer holders than it asks for, for people. */
   readonly lack?: string | undefined
 }
@@ -47,6 +49,7 @@ export function assignmentOf(volume: PersistentVolume): CopyAssignment | undefin
     hook: command.length === 0 ? undefined : { command, container: unlessEmpty(stringIn(value, 'hook', 'container')) },
     ofClass: textsIn('ofClass'),
     requests: objectsIn(value, 'requests').map((request) => requestIn(request, stringIn(request, 'by'))),
+    pinned: stringsIn(value, 'pinned'),
     lack: unlessEmpty(stringIn(value, 'lack')),
   }
 }

@@ -145,6 +145,17 @@ describe('copies / controller', () => {
     deepEqual([assignmentOf(volume()), volume().metadata.annotations?.[recordAnnotation]], [undefined, undefined])
   })
 
+  it('pins a copy for as long as another volume is being filled from it', async () => {
+    await annotateClaim({ 'shoal.dev/copies': '1' })
+    const source = { ...makeSnapshot(3), holder: 'b', repository: `${assignment().key}-1-0` }
+    api.put('/api/v1/persistentvolumes', { metadata: { name: 'next', annotations: fillingFrom([source]) } })
+    await settle()
+    deepEqual(assignment().pinned, [source.id])
+    api.remove('/api/v1/persistentvolumes/next')
+    await settle()
+    deepEqual(assignment().pinned, [])
+  })
+
   it('makes a new key if the old one is gone', async () => {
     await annotateClaim({ 'shoal.dev/copies': '1' })
     const { key } = assignment()

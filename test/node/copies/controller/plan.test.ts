@@ -14,7 +14,7 @@ describe('copies / controller / plan', () => {
     const plan = planAssignment({
       volume: copiedVolume({ assignment: makeAssignment(), record: {} }),
       claim: makeClaim({ volumeName: 'successor' }, { annotations: { 'shoal.dev/copies': '1' } }),
-      storageClass: undefined, nodes: [makeNode('a'), makeNode('b')], load: () => 0, hasBucket: false, key: testKey, nowMs: startMs,
+      storageClass: undefined, nodes: [makeNode('a'), makeNode('b')], load: () => 0, hasBucket: false, key: testKey, sources: [], nowMs: startMs,
     })
     ok(plan.kind === 'annotate')
     deepEqual(Object.keys(plan.annotations), [assignmentAnnotation])

@@ -9,7 +9,7 @@ function after(before: readonly Snapshot[], rounds: number, everyMs: number, byt
   let kept = before
   for (let count = 0; count < rounds; count++) {
     const last = kept.at(-1) ?? makeSnapshot(0)
-    kept = thinned([...kept, makeSnapshot(last.round + 1, Date.parse(last.at) + everyMs, { bytes })], [], true)
+    kept = thinned([...kept, makeSnapshot(last.round + 1, Date.parse(last.at) + everyMs, { bytes })], { requests: [] }, true)
   }
   return kept
 }
@@ -38,12 +38,13 @@ describe('copies / rounds / thinning', () => {
   })
 
   it('gives up the oldest for a holder that is full, a few at a time, and never the last ones', () => {
-    deepEqual(cutBack(month, []), month.slice(4))
-    deepEqual(month.reduce((left) => cutBack(left, []), month), month.slice(-4))
+    deepEqual(cutBack(month, { requests: [] }), month.slice(4))
+    deepEqual(month.reduce((left) => cutBack(left, { requests: [] }), month), month.slice(-4))
   })
 
-  it('keeps what was requested, and nothing else where there are no rounds', () => {
+  it('keeps what was requested or is being restored, and nothing else where there are no rounds', () => {
     const snapshots = [1, 2, 3, 4].map((round) => makeSnapshot(round, startMs, { tags: [round === 4 ? 'move/1' : `backup/${round}`] }))
-    deepEqual(thinned(snapshots, [{ by: 'backup', id: '9', keep: 2 }], false).map(({ round }) => round), [2, 3, 4])
+    deepEqual(thinned(snapshots, { requests: [{ by: 'backup', id: '9', keep: 2 }] }, false).map(({ round }) => round), [2, 3, 4])
+    deepEqual(thinned(snapshots, { requests: [], pinned: [makeSnapshot(1).id] }, false).map(({ round }) => round), [1, 4])
   })
 })

@@ -1,0 +1,103 @@
+// The record of a volume's copies while a round changes it. What goes wrong is also told on the claim, where people look.
+import { messageOf, ShoalError } from '../../base/errors.ts'
+import { persistentVolumes } from '../../client/resource-types.ts'
+import { noInstant } from '../../kubelet/volumes/instant/errors.ts'
+import { repositoriesOf } from '../../objects/volumes/copies/copies.ts'
+import { holderWords } from '../../objects/volumes/copies/names.ts'
+import { type CopyFailure, type CopyRecord, recordAnnotation, recordOf, type Repository, type Snapshot } from '../../objects/volumes/copies/record.ts'
+import { storedText } from '../../objects/volumes/copies/stored.ts'
+import { holderFull, notCopied, resticFailed } from '../errors.ts'
+import { reasonChars } from '../limits.ts'
+import type { RepositoryAddress } from '../repositories.ts'
+import { hasSnapshot, inventoryOf } from './inventory.ts'
+import type { Delivery } from './plan.ts'
+import { currentAt, repositoryAt, tidied, withFailure, withRepository, withSnapshot } from './records.ts'
+import type { Destination, RoundDeps, RoundOrder } from './types.ts'
+
+/** Whose fault a failure is. */
+export function kindOf(error: unknown): CopyFailure['kind'] {
+  if (holderFull.is(error)) return 'full'
+  const isOwn = !(error instanceof ShoalError) || [noInstant, notCopied, resticFailed].some((kind) => kind.is(error))
+  return isOwn ? 'volume' : 'holder'
+}
+
+export class Draft {
+  readonly #deps: RoundDeps
+  readonly #order: RoundOrder
+  #record: CopyRecord
+  #written = ''
+
+  constructor(deps: RoundDeps, order: RoundOrder) {
+    this.#deps = deps
+    this.#order = order
+    const { round, failures } = recordOf(order.volume)
+    this.#record = { round: round + 1, repositories: repositoriesOf(order.volume), failures }
+  }
+
+  get record(): CopyRecord {
+    return this.#record
+  }
+
+  repository(address: RepositoryAddress): Repository {
+    return repositoryAt(this.#record, address)
+  }
+
+  newest(address: RepositoryAddress): Snapshot | undefined {
+    return this.repository(address).snapshots.at(-1)
+  }
+
+  /** Whether the holder has got a copy in this round. */
+  isServed(holder: string): boolean {
+    return currentAt(this.#record.repositories, holder)?.snapshots.at(-1)?.round === this.#record.round
+  }
+
+  failureAt(holder: string): CopyFailure | undefined {
+    return this.#record.failures.find((failure) => failure.holder === holder)
+  }
+
+  change(address: RepositoryAddress, fields: Partial<Repository>): void {
+    this.#record = withRepository(this.#record, address, fields)
+  }
+
+  /** Enters a copy of this round. */
+  add(address: RepositoryAddress, snapshot: Omit<Snapshot, 'round'>): void {
+    this.#record = withSnapshot(this.#record, address, { ...snapshot, round: this.#record.round })
+  }
+
+  /** Enters why a holder has got no copy. The same reason is told once. */
+  fail({ holder, tags }: Delivery, error: unknown): void {
+    const reason = messageOf(error)
+    const before = this.failureAt(holder)
+    this.#record = withFailure(this.#record, { holder, tags, reason, kind: kindOf(error) }, this.#deps.clock.wallMs())
+    if (before?.reason !== this.failureAt(holder)?.reason) this.tell('Warning', 'CopyFailed', `No copy was brought to ${holderWords(holder)}: ${reason}`)
+  }
+
+  /** The repository gets no further copy. Those of its snapshots that are still there stay, as a last resort. */
+  async damaged(destination: Destination, damage: string): Promise<void> {
+    const inventory = await inventoryOf(destination)
+    const snapshots = this.repository(destination).snapshots.filter(({ id }) => hasSnapshot(inventory, id))
+    this.change(destination, { snapshots, damage: damage.slice(0, reasonChars) })
+    this.#order.learnt.delete(destination.repository)
+    this.tell('Warning', 'CopyDamaged', `The copy that ${holderWords(destination.holder)} holds is damaged, and is made anew: ${damage}`)
+  }
+
+  /** Writes it on the volume, thinned out, unless it stands there so. */
+  async write(): Promise<void> {
+    const { client, clock } = this.#deps
+    const { volume: { metadata: { name = '', uid } }, assignment } = this.#order
+    const record = tidied(this.#record, assignment, clock.wallMs())
+    const text = storedText(record)
+    if (text === this.#written) return
+    await client.resource(persistentVolumes).patch(name, undefined, { metadata: { uid, annotations: { [recordAnnotation]: text } } })
+    this.#record = record
+    this.#written = text
+  }
+
+  /** Makes an event of the claim. */
+  tell(type: 'Normal' | 'Warning', reason: string, message: string): void {
+    const { recorder, logger } = this.#deps
+    const { metadata, spec } = this.#order.volume
+    if (spec?.claimRef !== undefined) recorder.event({ ...spec.claimRef, apiVersion: 'v1', kind: 'PersistentVolumeClaim' }, type, reason, message)
+    if (type === 'Warning') logger.warn('something is wrong with the copies of a volume', { volume: metadata.name, reason, message })
+  }
+}

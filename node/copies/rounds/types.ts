@@ -1,0 +1,49 @@
+// What a round of copies is given, and what it remembers for the next.
+import type { Clock } from '../../base/clock.ts'
+import type { Logger } from '../../base/logger.ts'
+import type { Client } from '../../client/client.ts'
+import type { EventRecorder } from '../../client/event-recorder.ts'
+import type { VolumeInstants } from '../../kubelet/volumes/instant/types.ts'
+import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
+import type { CopyAssignment } from '../../objects/volumes/copies/assignment.ts'
+import type { OpenRepository, Repositories } from '../repositories.ts'
+import type { Inventory } from './inventory.ts'
+import type { Delivery } from './plan.ts'
+
+export interface RoundDeps {
+  /** As somebody who may read this machine's volumes and write their records. */
+  readonly client: Client
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly recorder: EventRecorder
+  readonly repositories: Repositories
+  readonly instants: Pick<VolumeInstants, 'use' | 'forget'>
+  readonly volumesDirectory: string
+  /** As `fingerprintOf`. */
+  readonly fingerprint: (folder: string, signal: AbortSignal) => Promise<string | undefined>
+}
+
+/** What earlier rounds of this run of the daemon have learnt of a repository. Without it the next round only takes longer. */
+export interface Learnt {
+  inventory?: Inventory | undefined
+  /** The fingerprint that the volume had before this snapshot was taken. */
+  last?: { readonly id: string; readonly fingerprint: string } | undefined
+  failedChecks?: number
+  /** So many snapshots were thinned out and are still there: a place keeps those of its backups, and some buckets delete nothing. */
+  held?: number
+}
+
+/** What a round is to do. `volume` was read from the replicated state a moment ago. */
+export interface RoundOrder {
+  readonly volume: PersistentVolume
+  readonly assignment: CopyAssignment
+  readonly deliveries: readonly Delivery[]
+  /** By repository. */
+  readonly learnt: Map<string, Learnt>
+  readonly signal: AbortSignal
+}
+
+/** A repository that is ready for a copy. */
+export interface Destination extends OpenRepository, Delivery {
+  readonly learnt: Learnt
+}
