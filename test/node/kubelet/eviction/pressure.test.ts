@@ -1,4 +1,4 @@
-// A whole kubelet on a disk that counts as short however empty it is.
+// A whole kubelet on a machine that counts as short however much it has.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { eventually } from '../../../support/eventually.ts'
 import { KubeletBench } from '../../../support/kubelet-bench.ts'
@@ -40,6 +40,16 @@ describe('kubelet / eviction / pressure', () => {
     const told = ['NodeHasDiskPressure Node n1 status is now: NodeHasDiskPressure', 'EvictionThresholdMet Attempting to reclaim ephemeral-storage', 'NodeHasNoDiskPressure Node n1 status is now: NodeHasNoDiskPressure']
     const events = await bench.events()
     deepEqual(told.filter((each) => !events.includes(each)), [])
+  })
+  it('without control groups it evicts for memory by what the processes of a Pod hold', async () => {
+    await bench.stop()
+    bench = new KubeletBench({ evictionHard })
+    await bench.start()
+    await bench.create('large')
+    await bench.ready('large')
+    evictionHard.push('memory.available<100%')
+    await bench.until('its end', 'large', (pod) => pod?.status?.phase === 'Failed', 500)
+    match((await bench.pod('large'))?.status?.message ?? '', /^The node was low on resource: memory\. .* Container main was using/)
   })
   it('a new daemon that finds the disk short keeps the Pods that run', async () => {
     await bench.create('old')
