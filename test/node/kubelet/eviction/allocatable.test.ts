@@ -1,4 +1,4 @@
-// What Pods get of machines of all sizes.
+// What Pods get of machines of all sizes, and what the kernel holds them to.
 import { deepEqual, equal } from 'node:assert/strict'
 import { allocatableOf, commonBound, podProcesses, podsMemoryBytes, podsProcesses, type ReserveOptions } from '../../../../node/kubelet/eviction/allocatable.ts'
 
