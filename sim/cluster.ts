@@ -7,7 +7,7 @@ import type { PeerRole } from '../protocol/base/roles.ts'
 import { decodeGossipBatch, decodeMessage, encodeGossipBatch, encodeMessage } from '../protocol/message/codec.ts'
 import type { GossipBatch, Message } from '../protocol/message/message.ts'
 import type { EngineOptions } from '../protocol/engine/types.ts'
-import { rightsLevel } from '../protocol/message/limits.ts'
+import { rightsLevel, timeLevel } from '../protocol/message/limits.ts'
 import type { Transaction, Write } from '../protocol/message/transaction.ts'
 import { featureLevelKey, removedPrefix } from '../protocol/state/rows.ts'
 import { describeMessage } from './describe.ts'
@@ -22,10 +22,11 @@ import { SimGuest } from './guest.ts'
 import type { Table } from './guest.ts'
 import { Liar, liarRecord } from './liar.ts'
 import { Network } from './world/network.ts'
-import type { RunOptions } from './options.ts'
+import { keepsTime, type RunOptions } from './options.ts'
 import { SimPeer } from './peer.ts'
 import type { CreateEngine, Surroundings } from './peer.ts'
 import { encodeJson, peerPrefix, systemState } from './system-state.ts'
+import { Times } from './times.ts'
 import type { Watcher } from './watcher.ts'
 import type { SimUs, World } from './world/world.ts'
 
@@ -42,6 +43,8 @@ export class Cluster {
   readonly network: Network
   readonly peers: SimPeer[]
   readonly options: RunOptions
+  /** In runs with clocks that are far off. */
+  readonly times: Times | undefined
   /** Called for a peer that is made while the run goes on. */
   onNewPeer: (peer: SimPeer) => void = () => {}
   readonly #gossip: Gossip
@@ -56,6 +59,7 @@ export class Cluster {
   constructor(world: World, options: RunOptions, createEngine: CreateEngine, watcher: Required<Watcher>, board?: (peer: SimPeer) => Aboard) {
     this.world = world
     this.options = options
+    this.times = keepsTime(options) ? new Times(this) : undefined
     const liarAt = options.peers + options.spares
     const guestsAt = liarAt + (options.liar === undefined ? 0 : 1)
     this.network = new Network(world, guestsAt + (options.guests?.count ?? 0), options.network)
@@ -230,7 +234,7 @@ export class Cluster {
     const running = this.running()
     if (running.length === 0) return again()
     const host = this.world.random.pick(running)
-    host.write(joinTransaction(peer, 'peer'), (answer) => {
+    host.write(joinTransaction(peer, 'peer', this.times === undefined ? rightsLevel : timeLevel), (answer) => {
       if (answer.kind === 'maybe' || !host.running) return again()
       this.#joined.add(peer.index)
       peer.disk.installState(host.state())
@@ -255,7 +259,7 @@ export class Cluster {
   #join(peer: SimPeer): boolean {
     const host = this.peer(peer.index === 0 ? 0 : this.world.random.integer(peer.index))
     const isWitness = this.options.hasWitness === true && peer.index === this.options.peers - 1
-    if (!this.#agree(host, joinTransaction(peer, isWitness ? 'witness' : 'peer'))) return false
+    if (!this.#agree(host, joinTransaction(peer, isWitness ? 'witness' : 'peer', this.times === undefined ? rightsLevel : timeLevel))) return false
     if (peer.index === 0) return true
     assert(!peer.running, 'a newcomer does not run yet')
     this.#joined.add(peer.index)
@@ -324,10 +328,10 @@ function tableOf(peer: SimPeer): Table {
   return { index: peer.machine.index, system: { ...systemState(peer.machine), ...(leader === undefined ? {} : { leader }) } }
 }
 
-function joinTransaction(peer: SimPeer, role: PeerRole): Transaction {
+function joinTransaction(peer: SimPeer, role: PeerRole, level: number): Transaction {
   const key = peerPrefix + peer.id
   const record = { peer: peer.id, name: `node-${peer.index}`, role, addresses: [`/ip4/10.0.0.${peer.index + 1}/tcp/7447`], zone: '' }
   const writes: Write[] = [{ kind: 'put', key, value: encodeJson(record), terminating: false }]
-  if (peer.index === 0) writes.push({ kind: 'put', key: featureLevelKey, value: encodeJson(rightsLevel), terminating: false })
+  if (peer.index === 0) writes.push({ kind: 'put', key: featureLevelKey, value: encodeJson(level), terminating: false })
   return { conditions: [{ kind: 'absent', key }], writes }
 }

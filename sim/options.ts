@@ -51,7 +51,14 @@ export interface FaultTimes {
   readonly joinUs: SimUs
   /** One peer or all get a tenth of their processor time, in slices. */
   readonly starvedUs: SimUs
+  /** One clock is far off; all are; months pass while all machines are off. With any of these the peers keep the cluster's time, and none may join. */
+  readonly wrongClockUs?: SimUs
+  readonly allClocksAheadUs?: SimUs
+  readonly switchedOffUs?: SimUs
 }
+
+/** Whether the peers of a run keep the cluster's time. */
+export const keepsTime = ({ faults }: RunOptions): boolean => [faults.wrongClockUs, faults.allClocksAheadUs, faults.switchedOffUs].some((meanUs = 0) => meanUs > 0)
 
 export interface GuestOptions {
   readonly count: number

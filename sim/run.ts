@@ -11,6 +11,7 @@ import { liarsRights } from './checkers/rights.ts'
 import { stateMachineSafety } from './checkers/states.ts'
 import { countSuspicions } from './checkers/suspicions.ts'
 import type { WrongBeliefs } from './checkers/suspicions.ts'
+import { noTimeByOneClock, timeComesRight } from './checkers/time.ts'
 import { watchSafety } from './checkers/watches.ts'
 import type { WatchChecker } from './checkers/watches.ts'
 import { oneHolder } from './checkers/works.ts'
@@ -19,7 +20,7 @@ import { Cluster } from './cluster.ts'
 import { drawFaults } from './faults/draw.ts'
 import { Nemesis } from './faults/nemesis.ts'
 import { goodDisk } from './world/disk.ts'
-import type { RunOptions } from './options.ts'
+import { keepsTime, type RunOptions } from './options.ts'
 import type { SimPeer } from './peer.ts'
 import { demand, Violation } from './violation.ts'
 import { allWatchers } from './watcher.ts'
@@ -63,7 +64,7 @@ export function runOnce(options: RunOptions, createEngine: CreateEngine, recordi
   const writes = exactlyOnce()
   const told = watchSafety()
   const suspicions = countSuspicions((peer) => cluster.runningMember(peer) !== undefined)
-  const watcher = allWatchers([suspicions, elections, logMatching(), leaderCompleteness(), states, writes, oneHolder(fencedPrefix), told, ...(options.liar === undefined ? [] : [liarsRights('liar')]), ...(options.guests === undefined ? [] : [noWorks((peer) => cluster.isGuest(peer))])])
+  const watcher = allWatchers([suspicions, elections, logMatching(), leaderCompleteness(), states, writes, oneHolder(fencedPrefix), told, ...(keepsTime(options) ? [noTimeByOneClock(() => cluster.times)] : []), ...(options.liar === undefined ? [] : [liarsRights('liar')]), ...(options.guests === undefined ? [] : [noWorks((peer) => cluster.isGuest(peer))])])
   const cluster: Cluster = new Cluster(world, options, createEngine, watcher)
   const workload = new Workload(cluster, heard)
   let violation: Error | undefined
@@ -119,6 +120,7 @@ function phases(cluster: Cluster, workload: Workload, told: WatchChecker): numbe
   const { world, options } = cluster
   demand(cluster.build(), 'liveness', () => 'the cluster was not built in time')
   const nemesis = new Nemesis(cluster, options.schedule ?? drawFaults(options))
+  cluster.times?.start()
   watchLeases(cluster)
   workload.start()
   new Watches(cluster, told).start()
@@ -141,7 +143,9 @@ function phases(cluster: Cluster, workload: Workload, told: WatchChecker): numbe
   }
   recover(cluster, [])
   workload.check()
-  return Math.round((world.nowUs - calmUs) / 1000)
+  const recoveredMs = Math.round((world.nowUs - calmUs) / 1000)
+  if (cluster.times !== undefined) timeComesRight(cluster, cluster.times)
+  return recoveredMs
 }
 
 /**

@@ -2,7 +2,7 @@
 // some of its draws fixed; a bug that the simulator found gets its own name here, with the seed that showed it.
 import { seededRandom } from '../protocol/base/random.ts'
 import { noFaults, swarmOptions } from './options.ts'
-import type { RunOptions } from './options.ts'
+import type { FaultTimes, RunOptions } from './options.ts'
 
 export interface Scenario {
   readonly name: string
@@ -20,6 +20,11 @@ const starved: Partial<RunOptions> = {
   faults: noFaults, faultyUs: 60_000_000, network: quietNetwork, slowDisk: 1, disk: { meanSyncUs: 1000, tornShare: 0 }, drift: 0, clients: 3, thinkUs: 20_000, spares: 0,
   schedule: [{ kind: 'starved', victim: 'everybody', slices: 1, standUs: 250_000, forUs: 60_000_000, atUs: 0 }], steady: { leaders: 3, suspicions: 5 },
 }
+
+/** Clocks that are far off, while leaders come and go. */
+const withClocks = (faults: Partial<FaultTimes>): Partial<RunOptions> => ({
+  faults: { ...noFaults, crashUs: 4_000_000, crashAllUs: 20_000_000, partitionUs: 8_000_000, pauseUs: 10_000_000, ...faults }, spares: 0, wallSpreadMs: 50, thinkUs: 200_000,
+})
 
 /** Three on one machine that stands still for two seconds now and then; the leader wakes last. */
 const asleep: Partial<RunOptions> = {
@@ -94,5 +99,8 @@ export const scenarios: readonly Scenario[] = [
     faults: noFaults, network: quietNetwork, slowDisk: 1, drift: 0, spares: 0, faultyUs: 50_000_000, guests: { count: 3, troubleUs: 0, keepLeases: true },
     schedule: [10_000_000, 25_000_000, 40_000_000].map((atUs) => ({ kind: 'crash' as const, victim: { leader: true, peer: 0 }, downUs: 8_000_000, atUs })),
   }),
+  scenario('one clock is years behind or months ahead', 40, 3, withClocks({ wrongClockUs: 3_000_000 })),
+  scenario('all clocks were 100 days ahead', 41, 5, withClocks({ allClocksAheadUs: 6_000_000, wrongClockUs: 10_000_000 })),
+  scenario('switched off for 14 months, and one clock is wrong', 42, 3, withClocks({ switchedOffUs: 7_000_000, wrongClockUs: 3_000_000 })),
   scenario('heavy loss (P16, P17)', 12, 3, { network: { ...quietNetwork, loss: 0.25, duplication: 0.2, ordered: false } }),
 ]

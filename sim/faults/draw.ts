@@ -14,6 +14,8 @@ export const maxFaults = 20_000
 /** How long a starved peer stands still between two moments of running: means. */
 const starvedStandsUs: readonly SimUs[] = [50_000, 150_000, 300_000]
 
+const dayMs = 86_400_000
+
 type Draw = (random: Random, options: RunOptions) => FaultKind
 
 /** The leader half of the time: whoever leads has the most to lose. */
@@ -25,7 +27,7 @@ const span = (random: Random, meanUs: SimUs): SimUs => Math.round(exponentialUs(
 const down = (random: Random, options: RunOptions): SimUs => span(random, options.downUs)
 const apart = (random: Random, options: RunOptions): SimUs => span(random, options.apartUs)
 
-const draws: { readonly [time in keyof FaultTimes]: Draw } = {
+const draws: { readonly [time in keyof FaultTimes]-?: Draw } = {
   crashUs: (random, options) => ({ kind: 'crash', victim: victim(random, options), downUs: down(random, options) }),
   crashAllUs: (random, options) => ({ kind: 'crash all', downUs: Array.from({ length: options.peers + options.spares }, () => down(random, options)) }),
   ambushUs: (random, options) => ({
@@ -72,6 +74,9 @@ const draws: { readonly [time in keyof FaultTimes]: Draw } = {
   starvedUs: (random, options) => ({
     kind: 'starved', victim: random.chance(0.5) ? 'everybody' : victim(random, options), slices: random.integer(2 ** 30), standUs: random.pick(starvedStandsUs), forUs: 1_000_000 + span(random, 5_000_000),
   }),
+  wrongClockUs: (random, options) => ({ kind: 'wrong clock', victim: victim(random, options), offMs: random.pick(['unset', 100 * dayMs, 3_000 * dayMs, -100 * dayMs, 0] as const) }),
+  allClocksAheadUs: (random, options) => ({ kind: 'all clocks ahead', byMs: 100 * dayMs, forUs: 1_000_000 + apart(random, options) }),
+  switchedOffUs: (random, options) => ({ kind: 'switched off', forMs: 425 * dayMs, downUs: Array.from({ length: options.peers }, () => down(random, options)) }),
 }
 
 /** The faults of a run, in the order of their times. */
@@ -80,7 +85,7 @@ export function drawFaults(options: RunOptions): readonly Fault[] {
   const faults: Fault[] = []
   for (const [time, draw] of Object.entries(draws)) {
     const own = random.fork()
-    const meanUs = options.faults[time as keyof FaultTimes]
+    const meanUs = options.faults[time as keyof FaultTimes] ?? 0
     if (meanUs === 0) continue
     for (let atUs = span(own, meanUs); atUs < options.faultyUs && faults.length < maxFaults; atUs += 1 + span(own, meanUs)) {
       faults.push({ ...draw(own, options), atUs })

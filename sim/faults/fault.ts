@@ -66,6 +66,12 @@ export type FaultKind =
   | { readonly kind: 'stop'; readonly peer: number; readonly downUs: SimUs }
   /** The wall clock jumps. */
   | { readonly kind: 'clock jump'; readonly peer: number; readonly byMs: number }
+  /** One machine's clock is far off from now on, also after the faults, or shows 1970. It is the same machine throughout a run. */
+  | { readonly kind: 'wrong clock'; readonly victim: Victim; readonly offMs: number | 'unset' }
+  /** All clocks are ahead by as much, and then right again. */
+  | { readonly kind: 'all clocks ahead'; readonly byMs: number; readonly forUs: SimUs }
+  /** All machines are off, and so much time passes before the first is back. */
+  | { readonly kind: 'switched off'; readonly forMs: number; readonly downUs: readonly SimUs[] }
   /** The boot-time clock runs at another rate. */
   | { readonly kind: 'drift'; readonly peer: number; readonly rate: number; readonly forUs: SimUs }
   /** The next sync fails, which is fatal (P3): the process ends, and of what was not synced any part is there. */

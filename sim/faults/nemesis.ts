@@ -48,6 +48,7 @@ export class Nemesis {
   calm(resting: readonly SimPeer[] = []): void {
     this.#calm = true
     const { network } = this.#cluster
+    this.#cluster.times?.setAll(0)
     network.heal()
     network.calm({ loss: 0, duplication: 0, meanLatencyUs: 500, leastLatencyUs: 100 })
     for (const peer of this.#cluster.joined()) {
@@ -89,6 +90,13 @@ export class Nemesis {
       case 'unhealthy': return this.#unhealthy(this.#met(fault.victim), fault.forUs)
       case 'stop': return this.#stop(this.#there(fault.peer), fault.downUs)
       case 'clock jump': return this.#there(fault.peer).clock.jump(fault.byMs)
+      case 'wrong clock': return this.#cluster.times?.setOne(this.#met(fault.victim), fault.offMs)
+      case 'all clocks ahead':
+        this.#cluster.times?.setAll(fault.byMs)
+        return this.#later(fault.forUs, () => this.#cluster.times?.setAll(0))
+      case 'switched off':
+        this.#crashAll(fault.downUs)
+        return this.#cluster.times?.pass(fault.forMs)
       case 'drift': return this.#drift(this.#there(fault.peer), fault.rate, fault.forUs)
       case 'failed sync': return this.#met(fault.victim).disk.fail(fault.downUs)
       case 'full disk': return this.#met(fault.victim).disk.fill(this.#cluster.world.nowUs + fault.forUs)

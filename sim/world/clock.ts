@@ -16,6 +16,8 @@ export class MachineClock {
   #atUs: SimUs
   #shownUs: SimUs
   #rate: number
+  /** The time that the machine's entries get: its own, unless the run keeps the cluster's (`times.ts`). */
+  clusterMs = (): WallMs => this.wallMs()
 
   /** `ownRate` is how fast this machine's clock always runs, `wallOffsetMs` how far its wall clock is off. */
   constructor(world: World, ownRate: number, wallOffsetMs: number) {

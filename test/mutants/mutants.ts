@@ -3,6 +3,7 @@
 // change of the protocol that moves the place fails loudly. Where each is looked for first is said beside it.
 import { guestMutants } from './guest-mutants.ts'
 import { lateMutants } from './late-mutants.ts'
+import { timeMutants } from './time-mutants.ts'
 import { liarMutants } from './liar-mutants.ts'
 import { scenario } from './mutant.ts'
 import type { Hunt, Mutant } from './mutant.ts'
@@ -463,4 +464,4 @@ const loopMutants: readonly Mutant[] = [
 ]
 
 /** Every wrong variant. */
-export const mutants: readonly Mutant[] = [...loopMutants, ...elections, ...log, ...answers, ...standbys, ...changes, ...readMutants, ...stateMutants, ...clusterMutants, ...memoryMutants, ...leaseMutants, ...lateMutants, ...watchMutants, ...liarMutants, ...guestMutants]
+export const mutants: readonly Mutant[] = [...loopMutants, ...elections, ...log, ...answers, ...standbys, ...changes, ...readMutants, ...stateMutants, ...clusterMutants, ...memoryMutants, ...leaseMutants, ...lateMutants, ...timeMutants, ...watchMutants, ...liarMutants, ...guestMutants]
