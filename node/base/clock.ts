@@ -6,7 +6,7 @@ export interface Timer {
 }
 
 export interface Clock {
-  /** Milliseconds since 1970; may jump. For what people and API objects see. */
+  /** Milliseconds since 1970; may jump. In a daemon it is the cluster's time. For what people and API objects see. */
   wallMs(): number
   /** Milliseconds of the boot-time clock: never goes back, runs on during sleep. For durations and leases. */
   bootMs(): number

@@ -136,6 +136,8 @@ export interface InvitationSummary {
   readonly expires: string
   readonly usesLeft: number
   readonly role: PeerRole
+  /** By the cluster's time; daemons of earlier releases do not say. */
+  readonly hasExpired?: boolean
 }
 
 /** How far a rotation of the cluster's keys is: the newest one, and what it ends. */

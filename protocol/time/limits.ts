@@ -4,7 +4,7 @@
 export const togetherMs = 60_000
 
 /** A clock that shows a time before 2025 was never set, as on a machine without a battery. It counts for nothing. */
-export const earliestMs = Date.UTC(2025, 0, 1)
+export const earliestMs = 1_735_689_600_000
 
 /** What speaks against the cluster's time without being enough to move it at once moves it after so long. NTP has set clocks by then. */
 export const patienceMs = 5 * 60_000

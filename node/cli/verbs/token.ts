@@ -43,7 +43,7 @@ export const tokenListVerb: Verb = {
   examples: ['shoal token list'],
   run: async (context, _args, flags) => {
     const all = await askDaemon<readonly InvitationSummary[]>(context, flags, { path: '/tokens' })
-    const tokens = all.filter(({ usesLeft, expires }) => usesLeft > 0 && Date.parse(expires) > Date.now())
+    const tokens = all.flatMap(({ hasExpired, ...one }) => (one.usesLeft === 0 || (hasExpired ?? Date.parse(one.expires) <= Date.now()) ? [] : [one]))
     if (flags['json'] === true) context.out(JSON.stringify(tokens, null, 2))
     else for (const line of table([['ID', 'EXPIRES', 'USES LEFT', 'ROLE'], ...tokens.map((t) => [t.id, t.expires, String(t.usesLeft), t.role])])) context.out(line)
     return 0

@@ -80,8 +80,9 @@ export class ClusterTime {
     return this.#entryOffsetMs
   }
 
-  /** Resolves when the time is known, or after `mostMs`. */
+  /** Resolves when the time is known or the last write bears this machine's clock out, or after `mostMs`. */
   async known(mostMs: number): Promise<void> {
+    this.#follow(this.#view())
     const late = Promise.withResolvers<void>()
     const timer = this.#deps.clock.after(mostMs, late.resolve)
     await Promise.race([this.#known.promise, late.promise])
@@ -159,7 +160,7 @@ export class ClusterTime {
     const { isShared } = this
     this.#deps.clock.follow(isShared ? this.#keeper.nowMs(view) - view.bootMs : undefined)
     this.#tellThread(isShared ? this.#keeper.entryOffsetMs : undefined)
-    if (this.isKnown) this.#known.resolve()
+    if (this.isKnown || areTogether(view.machineMs, view.agreedMs)) this.#known.resolve()
   }
 
   /** The same, and tells whom it concerns what has changed. */
