@@ -128,12 +128,12 @@ describe('e2e / faults', function () {
     ok(before.length > 0)
     for (const offMs of [3_600_000, -3_600_000]) {
       await cluster.whileClockIsOff(victim, offMs, async () => {
-        const said = offMs > 0 ? /its clock is 36\d\d s ahead of the leader's/ : /its clock is 36\d\d s behind the leader's/
+        const said = offMs > 0 ? /its clock is 60 minutes ahead of the cluster's time/ : /its clock is 60 minutes behind the cluster's time/
         await eventually('status to name it', async () => said.test((await cluster.shoal('status', '--data-dir', cluster.dataDirectory(victim))).stdout), 30_000)
         await eventually('its Node to be Ready', () => ready(victim), 30_000)
         const doctor = await cluster.shoal('doctor', '--data-dir', cluster.dataDirectory(leader))
-        match(doctor.stdout, new RegExp(`the clock of ${victim} is 36\\d\\d s ${offMs > 0 ? 'ahead of' : 'behind'} that of ${leader}`))
-        match(cluster.log(victim), /this machine's clock and the cluster's disagree/)
+        match(doctor.stdout, new RegExp(`the clock of ${victim} is 60 minutes ${offMs > 0 ? 'ahead of' : 'behind'} the cluster's time`))
+        match(cluster.log(victim), /this machine's clock is wrong/)
         await cluster.kubectl.ok(['create', 'configmap', `beside-a-clock-${offMs > 0 ? 'ahead' : 'behind'}`])
         await serves(cluster.names)
       })
