@@ -39,6 +39,15 @@ const fitnessOf = (node: Node | undefined): string =>
 /** What the sweep asks of a volume. */
 const repositoryNames = (volume: PersistentVolume): readonly string[] => recordOf(volume).repositories.map(({ name }) => name)
 
+/** Of how many other volumes a peer holds copies. It is counted when it is first asked, which for most volumes is never. */
+function loadBeside(volume: PersistentVolume, all: { list(): readonly PersistentVolume[] }): (node: string) => number {
+  let byHolder: ReadonlyMap<string, readonly string[]> | undefined
+  return (node) => {
+    byHolder ??= Map.groupBy(all.list().flatMap((other) => (other === volume ? [] : assignmentOf(other)?.holders ?? [])), (holder) => holder)
+    return byHolder.get(node)?.length ?? 0
+  }
+}
+
 function newKey(volume: string, cluster: string): { readonly key: string; readonly secret: Secret } {
   const key = randomBytes(8).toString('hex')
   const annotations = { [keyVolumeAnnotation]: volume, [keyClusterAnnotation]: cluster }
@@ -103,7 +112,7 @@ export const copiesController = (parts: CopiesParts): ControllerFactory => (deps
       claim: claims.cache.get(`${claimRef?.namespace}/${claimRef?.name}`),
       storageClass: classes.cache.get(storageClassName),
       nodes: nodes.cache.list(),
-      load: (node) => volumes.cache.list().filter((other) => other !== volume && assignmentOf(other)?.holders.includes(node)).length,
+      load: loadBeside(volume, volumes.cache),
       hasBucket: hasPlace(bucketHolder),
       key: madeKey ?? (key !== undefined && secretNamed(keySecretName(key)) !== undefined ? key : undefined),
       sources: volumes.cache.list().filter(isToBeFilled).flatMap(sourcesOf),

@@ -13,7 +13,7 @@ import { copiesController } from '../../../../node/copies/controller/controller.
 import { holderFailed } from '../../../../node/copies/errors.ts'
 import { FolderFiles } from '../../../../node/copies/repository/folder-files.ts'
 import type { PersistentVolume, Secret } from '../../../../node/objects/generated/core-v1.ts'
-import { assignmentOf, type CopyAssignment } from '../../../../node/objects/volumes/copies/assignment.ts'
+import { assignmentAnnotation, assignmentOf, type CopyAssignment } from '../../../../node/objects/volumes/copies/assignment.ts'
 import { fillingFrom, sourcesOf } from '../../../../node/objects/volumes/copies/copies.ts'
 import { bucketHolder, keySecretName } from '../../../../node/objects/volumes/copies/names.ts'
 import { type CopyRecord, recordAnnotation } from '../../../../node/objects/volumes/copies/record.ts'
@@ -22,7 +22,7 @@ import { storedText } from '../../../../node/objects/volumes/copies/stored.ts'
 import { copiedAt } from '../../../../node/objects/volumes/snapshots.ts'
 import { HandMembership, HandTakeover, HandWorks } from '../../../support/control-plane.ts'
 import { filesWith } from '../../../support/copies/bench.ts'
-import { copiedVolume, dayMs, hourMs, makeRepository, makeSnapshot } from '../../../support/copies/fixtures.ts'
+import { copiedVolume, dayMs, hourMs, makeAssignment, makeRepository, makeSnapshot } from '../../../support/copies/fixtures.ts'
 import { FakeApi, settle } from '../../../support/fake-api.ts'
 import { makeClaim, makeClass, makeNode } from '../../../support/volume-fixtures.ts'
 
@@ -96,6 +96,12 @@ describe('copies / controller', () => {
     const version = volume().metadata.resourceVersion
     await pass(hourMs)
     equal(volume().metadata.resourceVersion, version)
+  })
+
+  it('spreads the copies of volumes over the peers', async () => {
+    api.put('/api/v1/persistentvolumes', { metadata: { name: 'other', annotations: { [assignmentAnnotation]: storedText(makeAssignment({ holders: ['b'] })) } } })
+    await annotateClaim({ 'shoal.dev/copies': '1' })
+    deepEqual(assignment().holders, ['c'])
   })
 
   it('waits for the feature level', async () => {

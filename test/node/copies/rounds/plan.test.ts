@@ -1,4 +1,4 @@
-// When a round is due, and for whom.
+// When the next round of a volume's copies is due, and which holders get a copy in it.
 import { deepEqual } from 'node:assert/strict'
 import { type Attempt, planRound } from '../../../../node/copies/rounds/plan.ts'
 import type { CopyAssignment } from '../../../../node/objects/volumes/copies/assignment.ts'
