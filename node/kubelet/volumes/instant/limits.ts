@@ -19,6 +19,8 @@ export const livePassesMost = 5
 export const settleMs = 1_000
 /** While Pods are frozen, smaller files are copied though they could share blocks: sharing waits for the disk. */
 export const cloneLeastBytes = 1024 * 1024
+/** About so fast two files in memory are compared. A file whose reflink was slower is compared from then on, as long as it is being written. */
+export const compareBytesPerMs = 3_000_000
 
 /** A staging folder leaves this share of its disk free, so that no Pod is evicted for it; otherwise it is given up. */
 export const spareDiskShare = 0.15

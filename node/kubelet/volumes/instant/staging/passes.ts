@@ -4,12 +4,14 @@
 import { spawnSync } from 'node:child_process'
 import { lstatSync, mkdirSync, rmSync, statfsSync, utimesSync, writeFileSync } from 'node:fs'
 import { noInstant, type Obstacle } from '../errors.ts'
-import { cloneLeastBytes, saidMostChars, spareDiskShare } from '../limits.ts'
+import { cloneLeastBytes, compareBytesPerMs, saidMostChars, spareDiskShare } from '../limits.ts'
 import { clone, patch, withListedFile } from './file-content.ts'
 import { bytesOf, entryAt, list } from './listing.ts'
 import { readNotes, voidNotes, writeNotes } from './notes.ts'
 import { instantFolders, instantNotes, instantStamps } from './places.ts'
-import { allowance, type Entry, fingerprint, isFile, isFolder, isLinked, isQuiet, looksAlike, type PassPlan, planPass, unsettled } from './plan.ts'
+import {
+  allowance, type Entry, fingerprint, fragmented, isFile, isFolder, isLinked, isQuiet, looksAlike, type PassPlan, planPass, unsettled,
+} from './plan.ts'
 
 /** What came of a pass. */
 export interface PassReport {
@@ -31,6 +33,13 @@ const vanishedStatus = 24
 
 const copyOf = (path: string): string => `${instantFolders}/${path}`
 
+const isPlainFile = (entry: Entry): boolean => isFile(entry) && !isLinked(entry)
+
+function allowedBytes(): number {
+  const { bsize, bavail, blocks } = statfsSync('.')
+  return allowance(bavail, blocks) * bsize
+}
+
 function remove(path: string): void {
   if (entryAt(path) !== undefined) rmSync(bytesOf(path), { recursive: true })
 }
@@ -48,6 +57,8 @@ export class Passes {
   readonly #notes: string
   readonly #stamp: string
   readonly #staged: Map<string, string>
+  /** Files that were compared a moment ago, and so are in memory with their copies. */
+  readonly #compared = new Set<string>()
   readonly #canClone: boolean
   readonly #canSettle = statfsSync('.').type !== tmpfsType
   #isNoted: boolean
@@ -71,7 +82,9 @@ export class Passes {
     if (plan.gone.length === 0 && plan.changed.length === 0) return { wasEqual: true, tookMs: performance.now() - startMs }
     const quiet = new Set(plan.changed.filter(([, entry]) => isQuiet(entry, listed)).map(([path]) => path))
     const flushMs = quiet.size === 0 ? 0 : this.#flush()
-    const settling = this.#copyContent(plan, 0).filter(([path]) => quiet.has(path))
+    // What is compared ceases to share blocks, in the end all of them.
+    const isToCompare = (path: string, { size }: Entry): boolean => !quiet.has(path) && this.#staged.get(path) === fragmented && size <= allowedBytes()
+    const settling = this.#copyContent(plan, isToCompare).filter(([path]) => quiet.has(path))
     // rsync fails in many ways for files that move. A failure that stays is told by the last pass.
     if (copyRest(settling) === undefined && this.#canSettle) this.#settle(settling)
     return { wasEqual: false, tookMs: performance.now() - startMs - flushMs }
@@ -81,7 +94,7 @@ export class Passes {
   last(): PassReport {
     const startMs = performance.now()
     const plan = this.#plan()
-    const copied = this.#copyContent(plan, cloneLeastBytes)
+    const copied = this.#copyContent(plan, (path, { size }) => size < cloneLeastBytes || this.#compared.has(path))
     if (copied.length < plan.changed.length) throw this.#refusal('other', 'something other than its Pods moves files in it')
     const failure = copyRest(copied)
     if (failure !== undefined) throw this.#refusal('other', `rsync failed: ${failure}`)
@@ -123,32 +136,43 @@ export class Passes {
     return performance.now() - startMs
   }
 
-  /** Removes what is gone, makes folders, and fills files. Answers the changes but those whose files were moved meanwhile. */
-  #copyContent({ gone, changed }: PassPlan, leastCloneBytes: number): Changes {
+  /**
+   * Removes what is gone, makes folders, and fills files: by a reflink if it can, unless `isToCompare` says otherwise. Answers the changes
+   * but those whose files were moved meanwhile.
+   */
+  #copyContent({ gone, changed }: PassPlan, isToCompare: (path: string, entry: Entry) => boolean): Changes {
     voidNotes(this.#notes)
     this.#isNoted = false
     for (const path of gone) {
       remove(copyOf(path))
       this.#staged.delete(path)
     }
-    const isToClone = (entry: Entry): boolean => this.#canClone && isFile(entry) && !isLinked(entry) && entry.size >= leastCloneBytes
-    this.#checkRoom(changed.filter(([, entry]) => !isToClone(entry)))
-    return changed.filter(([path, entry]) => this.#copyOne(path, entry, isToClone(entry)))
+    const isToClone = (path: string, entry: Entry): boolean => this.#canClone && isPlainFile(entry) && !isToCompare(path, entry)
+    this.#checkRoom(changed.filter(([path, entry]) => !isToClone(path, entry)))
+    return changed.filter(([path, entry]) => this.#copyOne(path, entry, isToClone(path, entry)))
   }
 
   #copyOne(path: string, entry: Entry, isToClone: boolean): boolean {
     const copy = copyOf(path)
     const before = entryAt(copy)
-    const isPlainFile = (one: Entry): boolean => isFile(one) && !isLinked(one)
     const isKept = before !== undefined && (isFolder(entry) ? isFolder(before) : isPlainFile(entry) && isPlainFile(before) && !isToClone)
-    this.#staged.set(path, unsettled)
+    if (!isKept || this.#staged.get(path) !== fragmented) this.#staged.set(path, unsettled)
     if (!isKept) remove(copy)
     if (!isKept && isFolder(entry)) mkdirSync(bytesOf(copy), 0o700)
     return !isPlainFile(entry) || withListedFile(path, entry, (original) => {
-      if (isToClone && clone(original, copy)) return
+      if (isToClone && this.#clone(original, path, entry)) return
       if (isToClone) this.#checkRoom([[path, entry]])
       patch(original, copy, entry.size)
+      if (this.#canClone) this.#compared.add(path)
     })
+  }
+
+  #clone(original: string, path: string, { size }: Entry): boolean {
+    const startMs = performance.now()
+    if (!clone(original, copyOf(path))) return false
+    this.#compared.delete(path)
+    if (performance.now() - startMs > size / compareBytesPerMs) this.#staged.set(path, fragmented)
+    return true
   }
 
   #checkRoom(changes: Changes): void {
@@ -161,7 +185,7 @@ export class Passes {
     }
     const { bsize, bavail, blocks, ffree, files } = statfsSync('.')
     const remedy = `${spareDiskShare * 100} % of it stay free: make room, or keep volumes on btrfs or XFS, which need no second copy`
-    if (bytes > allowance(bavail, blocks) * bsize) {
+    if (bytes > allowedBytes()) {
       const [needed, free] = [Math.ceil(bytes / mebibyte), Math.floor((bavail * bsize) / mebibyte)]
       const reason = `its staging folder needs ${needed} MiB more, the disk has ${free} MiB, and ${remedy}`
       throw noInstant.make({ volume: this.#volume, obstacle: 'room', reason, lackingBytes: bytes - (bavail - blocks * spareDiskShare) * bsize })

@@ -21,10 +21,12 @@ export interface Entry {
 /** A folder with all that is in it, each folder before its content. Paths are bytes, held as Latin-1. */
 export type Listing = ReadonlyMap<string, Entry>
 
-/** All paths of a staging folder, each with the fingerprint under which it has settled, or with `unsettled`. */
+/** All paths of a staging folder, each with the fingerprint under which it has settled, or with one of the next two. */
 export type Staged = ReadonlyMap<string, string>
 
 export const unsettled = ''
+/** Unsettled, and in so many pieces that a reflink takes long, during which nobody can write to it. Databases' files become so. */
+export const fragmented = 'fragmented'
 
 const formatBits = 0o170000
 
