@@ -1,12 +1,10 @@
 // What a round of copies costs beside restic alone, and how long the volume's Pod stands still for it. The round is the daemon's own, with
 // a holder on this machine; the Pod is a process that never stops writing. Root measures on disks of each type, others on the temporary folder's.
-import { execFile } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { promisify } from 'node:util'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { persistentVolumes } from '../../../node/client/resource-types.ts'
@@ -23,6 +21,7 @@ import { copiesNamespace, keyField, keySecretName } from '../../../node/objects/
 import { recordOf } from '../../../node/objects/volumes/copies/record.ts'
 import { storedText } from '../../../node/objects/volumes/copies/stored.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
+import { type CommandOptions, runCommand } from '../../../node/platform/processes.ts'
 import { InstantBench } from '../../support/instant/bench.ts'
 import { type Disk, type FileSystem, fileSystems, makeDisk } from '../../support/instant/disks.ts'
 import { type Figure, timer } from '../figures.ts'
@@ -50,7 +49,11 @@ export interface CopiesSetting {
   readonly rounds: number
 }
 
-const run = promisify(execFile)
+/** With a signal it has a session of its own, as the round's restic has: the kernel shares processors out by sessions. */
+async function run(file: string, args: readonly string[], options: CommandOptions = {}): Promise<void> {
+  const { status, stderr } = await runCommand(file, args, { ...options, signal: new AbortController().signal })
+  if (status !== 0) throw new Error(`${file} ended with status ${status}: ${stderr}`)
+}
 
 function writePieces(folder: string, { shape, mebibytes }: CopiesSetting, first: number, step: number): void {
   for (let piece = first; piece < (mebibytes * mebibyte) / pieceBytes; piece += step) {
