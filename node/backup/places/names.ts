@@ -23,14 +23,15 @@ export function madeMs(name: string): number | undefined {
 }
 
 /**
- * The newest backup among these files; undefined if there is none. `clusters`: how many have some here. Of one that is named after a time
- * to come, one of two clocks was wrong, and the place says which.
+ * The newest backup among these files; undefined if there is none. `ofEach`: the newest of each cluster that has some here. Of one that is
+ * named after a time to come, one of two clocks was wrong, and the place says which.
  */
-export function newestOf(files: readonly Kept[], nowMs: number): { readonly name: string | undefined; readonly clusters: number } {
+export function newestOf(files: readonly Kept[], nowMs: number): { readonly name: string | undefined; readonly ofEach: readonly string[] } {
   const orderMs = ({ name, savedMs }: Kept): number => {
     const ms = madeMs(name) ?? 0
     return isAhead(ms, nowMs) ? Math.min(ms, savedMs) : ms
   }
   const found = files.filter(({ name }) => timeIn(name) !== '').sort((a, b) => orderMs(a) - orderMs(b)).map(({ name }) => name)
-  return { name: found.at(-1), clusters: new Set(found.map((name) => name.slice(0, name.indexOf(timeIn(name))))).size }
+  const byCluster = new Map(found.map((name) => [name.slice(0, name.indexOf(timeIn(name))), name]))
+  return { name: found.at(-1), ofEach: [...byCluster.values()] }
 }

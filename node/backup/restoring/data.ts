@@ -4,8 +4,8 @@ import { isAhead } from '../../base/ahead.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { timeMs } from '../../objects/times.ts'
 import { assignmentOf } from '../../objects/volumes/copies/assignment.ts'
-import type { Copy } from '../../objects/volumes/copies/copies.ts'
-import { bucketHolder } from '../../objects/volumes/copies/names.ts'
+import { type Copy, isToBeFilled, sourcesOf } from '../../objects/volumes/copies/copies.ts'
+import { bucketHolder, placeSecretOf } from '../../objects/volumes/copies/names.ts'
 
 /** What a restore has found for a claim whose data the backup was to have. */
 export type Data =
@@ -23,6 +23,10 @@ export function bucketKeyOf(volume: PersistentVolume | undefined): string | unde
   const assignment = volume === undefined ? undefined : assignmentOf(volume)
   return assignment?.holders.includes(bucketHolder) === true ? assignment.key : undefined
 }
+
+/** The copy in a folder or bucket that a volume, or a placeholder, is still to be filled from. */
+export const awaitedCopyOf = (volume: PersistentVolume | undefined): Copy | undefined =>
+  (volume !== undefined && isToBeFilled(volume) ? sourcesOf(volume).find(({ holder }) => placeSecretOf(holder) !== undefined) : undefined)
 
 /** A copy, and when the place says that it got it. */
 export interface Dated {

@@ -2,10 +2,11 @@
 import type { FillingVolume } from '../../base/control.ts'
 import type { Client } from '../../client/client.ts'
 import { events } from '../../client/resource-types.ts'
+import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { isToBeFilled } from '../../objects/volumes/copies/copies.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import type { StateReader } from '../../store/types.ts'
-import { subjectsIn } from './objects.ts'
+import { nodeNamed, subjectsIn } from './objects.ts'
 
 /** All of them. A peer that cannot fill a volume says so by an event, and tries again. */
 export async function fillingVolumes({ store, client }: { readonly store: StateReader; readonly client: Client }): Promise<readonly FillingVolume[]> {
@@ -13,7 +14,10 @@ export async function fillingVolumes({ store, client }: { readonly store: StateR
   if (waiting.length === 0) return []
   const { items } = await client.resource(events).list({ fieldSelector: 'involvedObject.kind=PersistentVolume,reason=ProvisioningFailed' })
   return waiting.map(({ claim, volume }) => {
-    const failure = items.findLast(({ involvedObject }) => involvedObject?.name === volume.metadata.name)?.message
-    return { claim, peer: homeOf(volume), failure }
+    const peer = homeOf(volume)
+    const home = peer === undefined ? undefined : nodeNamed(store, peer)
+    if (home !== undefined && isUnreachable(home)) return { claim, peer, failure: 'Its peer is gone' }
+    const told = items.findLast(({ involvedObject }) => involvedObject?.name === volume.metadata.name)
+    return { claim, peer, failure: told?.message }
   })
 }

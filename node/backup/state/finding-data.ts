@@ -64,6 +64,13 @@ export class DataFinder {
     return { missing: reasons.join(', and ') || 'it lies beside the file, which a pipe does not bring along' }
   }
 
+  /** Counts the place of this holder as used, if it is one of the search: its keys may be newer than those that the peers have. */
+  renew(holder: string): boolean {
+    const secret = this.#places.find(({ name }) => placeHolder(name) === holder)
+    if (secret !== undefined) this.used.add(secret)
+    return secret !== undefined
+  }
+
   async #findAt({ name, fields }: PlaceSecret, named: BackupVolume['copy'], key: string | undefined): Promise<Copy | undefined> {
     const place = await openPlace(fields['to'] ?? '', fields)
     const holder = placeHolder(name)

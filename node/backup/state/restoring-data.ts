@@ -5,17 +5,17 @@ import type { Client } from '../../client/client.ts'
 import { objectsIn, stringIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
-import { isToBeFilled, sourcesOf } from '../../objects/volumes/copies/copies.ts'
-import { keyOfRepository, keySecretName, placeSecretOf } from '../../objects/volumes/copies/names.ts'
+import { keyOfRepository, keySecretName } from '../../objects/volumes/copies/names.ts'
 import { awaitedBy } from '../../objects/volumes/restoring.ts'
+import type { StateReader } from '../../store/types.ts'
 import type { Backup, ReadEntry } from '../file/types.ts'
-import type { Data } from '../restoring/data.ts'
+import { awaitedCopyOf, type Data } from '../restoring/data.ts'
 import { type Candidate, kinshipOf } from '../restoring/order.ts'
 import { placeOf } from '../restoring/staying.ts'
 import { typed } from '../restoring/volumes.ts'
 import { scheduleSecret } from '../schedule.ts'
 import { DataFinder, type Search } from './finding-data.ts'
-import { claimsPrefix, systemSecretsPrefix, volumesPrefix } from './objects.ts'
+import { claimsPrefix, subjectsIn, systemSecretsPrefix, volumesPrefix } from './objects.ts'
 import { saveSecret } from './place-secrets.ts'
 import { fieldsIn } from './scheduled.ts'
 
@@ -29,8 +29,7 @@ export interface DataView extends Omit<Search, 'secret'> {
   readonly backup: Backup
   /** An entry's object, if it opens here. */
   readonly open: (entry: ReadEntry) => JsonObject | undefined
-  /** Whether the cluster has an object under this key. */
-  readonly has: (key: string) => boolean
+  readonly store: StateReader
 }
 
 export class RestoredData {
@@ -39,6 +38,8 @@ export class RestoredData {
   readonly #finder: DataFinder
   /** By the keys of claims. */
   readonly #found = new Map<string, Data>()
+  /** Claims of an earlier run that still wait for their data. */
+  readonly #resumed: RestoredVolume[] = []
   #used: ReadonlySet<string> | undefined
   /** Claims that the backup has data of, and that are there. */
   readonly living: string[] = []
@@ -52,17 +53,21 @@ export class RestoredData {
 
   /** Looks for the data of the claims among the candidates; answers the candidates with the keys of what was found. */
   async find(candidates: readonly Candidate[]): Promise<readonly Candidate[]> {
-    const { backup, has, peer } = this.#view
+    const { backup, store, peer } = this.#view
+    const has = (key: string): boolean => store.get(key) !== undefined
+    const present = new Map(subjectsIn(store).map(({ claim, volume }) => [claim, volume]))
     for (const { key, object } of candidates.filter((candidate) => candidate.key.startsWith(claimsPrefix))) {
       const claim = key.slice(claimsPrefix.length)
       const saved = backup.volumes.find((volume) => volume.claim === claim)
       if (has(key)) {
-        if (saved?.copy !== undefined) this.living.push(claim)
+        const copy = awaitedCopyOf(present.get(claim))
+        if (copy !== undefined && this.#finder.renew(copy.holder)) this.#resumed.push({ claim, at: copy.at })
+        else if (saved?.copy !== undefined) this.living.push(claim)
         continue
       }
       const volume = this.#volumeOf(object)
       // A claim that was waiting for its data itself goes on waiting for the same.
-      const [awaited] = volume !== undefined && isToBeFilled(volume) ? sourcesOf(volume).filter(({ holder }) => placeSecretOf(holder) !== undefined) : []
+      const awaited = awaitedCopyOf(volume)
       const data = await this.#finder.find(saved ?? (awaited === undefined ? undefined : { claim, copy: awaited }), volume)
       // One that no Pod would ask for is not left waiting on a place that may be gone by then.
       if (data !== undefined) this.#found.set(key, 'copy' in data && !this.#isUsed(claim) ? { ...data, node: peer } : data)
@@ -78,10 +83,13 @@ export class RestoredData {
     return this.#found.get(key)
   }
 
-  /** The same for people; undefined if nothing was. */
-  described(key: string): RestoredVolume | undefined {
-    const data = this.of(key)
-    return data === undefined || 'missing' in data ? undefined : { claim: key.slice(claimsPrefix.length), at: data.copy.at, lack: data.lack }
+  /** For people: what the claims under these keys get, and those that an earlier run has left waiting. */
+  described(keys: readonly string[]): readonly RestoredVolume[] {
+    const begun = keys.flatMap((key) => {
+      const data = this.of(key)
+      return data === undefined || 'missing' in data ? [] : [{ claim: key.slice(claimsPrefix.length), at: data.copy.at, lack: data.lack }]
+    })
+    return [...this.#resumed, ...begun]
   }
 
   /** Tells the peers where the copies are. */

@@ -12,7 +12,7 @@ import { type Place, placeOf, staysAway } from '../restoring/staying.ts'
 import type { Outcome } from '../restoring/types.ts'
 import { type Clock, delay } from '../../base/clock.ts'
 import type { ObjectRanges } from '../../base/cluster-network.ts'
-import type { RestoredVolume, RestoreReport } from '../../base/control.ts'
+import type { RestoreReport } from '../../base/control.ts'
 import { messageOf } from '../../base/errors.ts'
 import { Pace } from '../../base/pace.ts'
 import type { Client } from '../../client/client.ts'
@@ -21,6 +21,7 @@ import { stringIn, valueIn } from '../../objects/access.ts'
 import { decodeObject, metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { type LabelSelector, matchesLabels, parseLabelSelector } from '../../objects/selector.ts'
+import { unlessEmpty } from '../../objects/volumes/copies/stored.ts'
 import { noAgreement } from '../../peer/errors.ts'
 import type { Peer } from '../../peer/peer.ts'
 import { allocationExhausted } from '../../resources/errors.ts'
@@ -31,9 +32,11 @@ import { restoreAttempts, restoreCommitMs, restoreLinesMost, restorePace, restor
 import { concealing, openSealed, revealing } from '../../peer/keys/secrets-at-rest.ts'
 import type { ListSnapshots } from './finding-data.ts'
 import { nodesPrefix, volumesPrefix } from './objects.ts'
+import { disowned, giveOwnersBack, isOwnedClaim } from './owned-claims.ts'
 import type { PlaceFields } from './place-secrets.ts'
 import { isForData, RestoredData } from './restoring-data.ts'
 import { checkVolumesLevel } from './saving.ts'
+import { scheduleSecretKey } from './scheduled.ts'
 import { namespaceKey, type Prepared, prepare } from './writes.ts'
 
 export interface RestoringParts {
@@ -161,7 +164,7 @@ class Restorer {
     this.#attempt = String(Math.floor(nowMs / 1000))
     this.#data = new RestoredData({
       backup, nowMs, peer: parts.name, listSnapshots: parts.listSnapshots, source: wish.source, wantsNewest: wish.wantsNewest === true,
-      open: (entry) => entry.object ?? this.#opened(entry), has: (key) => parts.store.get(key) !== undefined,
+      open: (entry) => entry.object ?? this.#opened(entry), store: parts.store,
     })
     for (const entry of backup.entries) {
       const object = entry.key.startsWith(volumesPrefix) ? entry.object : undefined
@@ -170,10 +173,14 @@ class Restorer {
   }
 
   async run(): Promise<RestoreReport> {
-    const candidates = await inOrder(await this.#data.find(await this.#candidates()), () => this.#pace.rest())
+    const wanted = await this.#data.find(await this.#candidates())
+    const owned = new Set(wanted.filter((one) => isOwnedClaim(one) && this.#parts.store.get(one.key) === undefined))
+    const ordered = await inOrder(wanted.map((one) => (owned.has(one) ? disowned(one) : one)), () => this.#pace.rest())
+    // A schedule makes a backup at once, which must not be of half a cluster.
+    const candidates = [...ordered.filter(({ key }) => key !== scheduleSecretKey), ...ordered.filter(({ key }) => key === scheduleSecretKey)]
     const planned: Planned[] = []
     const written = new Set<string>()
-    const claims = { found: new Array<string>(), missing: new Array<string>() }
+    const claims = { found: new Array<Candidate>(), missing: new Array<Candidate>() }
     for (const [at, candidate] of candidates.entries()) {
       if (at % restorePortion === 0) await this.#pace.rest()
       // A volume may have come with its claim.
@@ -182,29 +189,41 @@ class Restorer {
       planned.push({ candidate, kind: outcome.kind, fields: outcome.kind === 'change' ? outcome.fields : [] })
       if (outcome.kind === 'make') for (const { key } of outcome.puts.slice(1)) written.add(key)
       if (outcome.kind === 'make' && outcome.note !== undefined) this.#notes.push(`${titleOf(candidate)} ${outcome.note}`)
-      if (outcome.kind === 'make' && outcome.data !== undefined) claims[outcome.data].push(candidate.key)
+      if (outcome.kind === 'make' && outcome.data !== undefined) claims[outcome.data].push(candidate)
     }
-    const volumes = this.#volumesOf(claims.found, claims.missing)
+    this.#checkData(claims.found, claims.missing)
     const changed = planned.filter(({ kind }) => kind === 'change').length
     const asks = changed > 0 && !this.#wish.mayChange
-    if (!this.#wish.isTrial && !asks) await this.#act(planned)
+    const acts = !this.#wish.isTrial && !asks
+    if (acts) await this.#act(planned, [...owned])
+    const volumes = this.#data.described((acts ? this.#thoseBack(claims.found) : claims.found).map(({ key }) => key))
     return {
       made: this.#backup.head.made, isOther: !this.#isSameCluster, asks, counts: { made: planned.length - changed, changed, kept: candidates.length - planned.length },
       lines: planned.slice(0, restoreLinesMost).map(lineOf), notes: this.#notes, failed: this.#failed, volumes,
     }
   }
 
-  /** The claims that get their data, by their keys. Throws if one would not, unless that is wished. */
-  #volumesOf(found: readonly string[], missing: readonly string[]): readonly RestoredVolume[] {
-    const [first = ''] = missing
-    const data = this.#data.of(first)
-    if (data !== undefined && 'missing' in data && this.#wish.withoutVolumes !== true) {
-      const { namespace, name } = placeOf(first)
-      throw dataMissing.make({ claims: missing.length, first: `${namespace}/${name}`, reason: data.missing })
+  /** Throws if a claim would not get its data, unless that is wished. */
+  #checkData(found: readonly Candidate[], missing: readonly Candidate[]): void {
+    const [first] = missing
+    const data = first === undefined ? undefined : this.#data.of(first.key)
+    if (first !== undefined && data !== undefined && 'missing' in data && this.#wish.withoutVolumes !== true) {
+      throw dataMissing.make({ claims: missing.length, first: `${first.place.namespace}/${first.place.name}`, reason: data.missing })
     }
     if (found.length > 0) checkVolumesLevel(this.#parts.store)
-    for (const claim of this.#data.living) this.#notes.push(`${claim} is there, and keeps its data; to get that of the backup, delete the claim first`)
-    return found.flatMap((key) => this.#data.described(key) ?? [])
+    for (const claim of this.#data.living) this.#notes.push(`${claim} is there, and keeps its data; to get that of the backup, stop its Pods and delete it first`)
+  }
+
+  /** Whether the object that is there now is the one of the backup. */
+  #isBack({ key, uid }: Candidate): boolean {
+    return stringIn(this.#now(key), 'metadata', 'uid') === uid
+  }
+
+  /** The claims that did come back. One that somebody else has made meanwhile does not get the data, and is named. */
+  #thoseBack(claims: readonly Candidate[]): readonly Candidate[] {
+    const taken = claims.filter((claim) => !this.#isBack(claim) && this.#now(claim.key) !== undefined)
+    this.#failed.push(...taken.map((claim) => `${titleOf(claim)}: somebody made an empty one meanwhile`))
+    return claims.filter((claim) => this.#isBack(claim))
   }
 
   get #isSameCluster(): boolean {
@@ -288,7 +307,7 @@ class Restorer {
     }
   }
 
-  async #act(planned: readonly Planned[]): Promise<void> {
+  async #act(planned: readonly Planned[], owned: readonly Candidate[]): Promise<void> {
     let waiting: Prepared[] = []
     let waitingBytes = 0
     const flush = async (): Promise<void> => {
@@ -320,6 +339,9 @@ class Restorer {
         if (waiting.length >= restoreWrites || waitingBytes >= restoreWriteBytes) await flush()
       }
       await flush()
+      // Only an owner that is there: a claim whose owner is missing is deleted.
+      const uidThere = (uid: string): string | undefined => unlessEmpty(stringIn(this.#now(this.#keysByUid.get(uid) ?? ''), 'metadata', 'uid'))
+      for (const claim of owned) if (this.#isBack(claim)) await giveOwnersBack(this.#parts.client, claim, uidThere)
     } catch (error) {
       throw restoreBrokeOff.make({ done: this.#done, all: planned.length, reason: messageOf(error) }, error)
     }

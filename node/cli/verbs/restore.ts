@@ -19,9 +19,9 @@ const namingOf = (given: string): Naming => ({
   prefix: backupPrefix,
   isFile: isBackupName,
   choose: (files) => {
-    const { name, clusters } = newestOf(files, Date.now())
+    const { name, ofEach } = newestOf(files, Date.now())
     if (name === undefined) throw notABackup.make({ reason: `there is none in ${given}` })
-    if (clusters > 1) throw badArgument.make({ argument: given, expected: `one file, for it has backups of several clusters; the newest is ${name}` })
+    if (ofEach.length > 1) throw badArgument.make({ argument: given, expected: `one file, for it has backups of several clusters; their newest are ${ofEach.join(' and ')}` })
     return name
   },
 })

@@ -50,8 +50,8 @@ describe('backup / schedule', () => {
   it('finds the newest file, whichever clock was wrong', () => {
     const file = (cluster: string, made: string, saved = made) => ({ name: backupName(cluster, Date.parse(made)), sizeBytes: 1, savedMs: Date.parse(saved) })
     const [old, young, ahead] = [file('b', '2026-01-02'), file('a', '2026-01-03'), file('a', '2026-04-01', '2026-01-01')]
-    deepEqual(newestOf([young, old, ahead, { ...old, name: 'shoal-notes.txt' }], Date.parse('2026-01-04')), { name: young.name, clusters: 2 })
+    deepEqual(newestOf([young, old, ahead, { ...old, name: 'shoal-notes.txt' }], Date.parse('2026-01-04')), { name: young.name, ofEach: [young.name, old.name] })
     equal(newestOf([young, old], 0).name, young.name)
-    deepEqual(newestOf([], 0), { name: undefined, clusters: 0 })
+    deepEqual(newestOf([], 0), { name: undefined, ofEach: [] })
   })
 })

@@ -10,7 +10,7 @@ const placingMs = 60_000
 
 /** Why the command waits for a claim no longer; undefined while it does. Pure. */
 export function whyLeft({ claim, peer, failure }: FillingVolume, waitedMs: number): string | undefined {
-  if (failure !== undefined) return `${claim} does not have its data, and ${peer} keeps trying. ${failure}`
+  if (failure !== undefined) return `${claim} does not have its data yet; it is tried again on ${peer}. ${failure}`
   if (peer !== undefined || waitedMs < placingMs) return undefined
   return `${claim} gets its data when its Pod has a machine; \`shoal why\` says what that waits for. Keep the backup where it is until then`
 }

@@ -15,8 +15,9 @@ import { tidyPlaceholders, tidyPlaces, tidyRequests } from '../../../../node/bac
 import { lacksOf } from '../../../../node/backup/volumes/saving.ts'
 import type { RestoreReport } from '../../../../node/base/control.ts'
 import { createClient } from '../../../../node/client/client.ts'
-import { namespaces, nodes, persistentVolumeClaims, persistentVolumes, pods, secrets, serviceAccounts } from '../../../../node/client/resource-types.ts'
+import { configMaps, namespaces, nodes, persistentVolumeClaims, persistentVolumes, pods, secrets, serviceAccounts } from '../../../../node/client/resource-types.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
+import type { OwnerReference } from '../../../../node/objects/generated/meta-v1.ts'
 import { bindCompleted, provisionedBy, selectedNode } from '../../../../node/objects/volumes/annotations.ts'
 import { ownProvisioner } from '../../../../node/objects/volumes/classes.ts'
 import { assignmentAnnotation } from '../../../../node/objects/volumes/copies/assignment.ts'
@@ -72,11 +73,11 @@ class Site {
     await this.api.agreed.commit({ conditions: [], writes: [putJson(featureLevelKey, level)] })
   }
 
-  async addClaim(name: Name, machine: string): Promise<void> {
+  async addClaim(name: Name, machine: string, ownerReferences: readonly OwnerReference[]): Promise<void> {
     const { client } = this.parts
     const size = { accessModes: ['ReadWriteOnce'], storageClassName: 'local-path' }
     const { metadata: { uid } } = await client.resource(persistentVolumeClaims).create({
-      metadata: { namespace: 'shop', name, annotations: { [bindCompleted]: 'yes', [selectedNode]: machine } },
+      metadata: { namespace: 'shop', name, ownerReferences, annotations: { [bindCompleted]: 'yes', [selectedNode]: machine } },
       spec: { ...size, volumeName: `pvc-${name}`, resources: { requests: { storage: '1Mi' } } },
     })
     const assignment = storedText({ key: keyOf(name), holders: name === 'photos' ? [bucketHolder] : [] })
@@ -127,7 +128,9 @@ describe('backup / state / volumes', () => {
     const { client } = old.parts
     await client.resource(namespaces).create({ metadata: { name: 'shop' } })
     await client.resource(serviceAccounts).create({ metadata: { namespace: 'shop', name: 'default' } })
-    for (const [name, machine] of [['orders', 'alpha'], ['photos', 'beta'], ['logs', 'gone'], ['mail', 'alpha']] as const) await old.addClaim(name, machine)
+    const { metadata } = await client.resource(configMaps).create({ metadata: { namespace: 'shop', name: 'operator' } })
+    const owners = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'operator', uid: metadata.uid ?? '' }]
+    for (const [name, machine] of [['orders', 'alpha'], ['photos', 'beta'], ['logs', 'gone'], ['mail', 'alpha']] as const) await old.addClaim(name, machine, owners)
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'orders' } }]
     await client.resource(pods).create({ metadata: { namespace: 'shop', name: 'database' }, spec: { containers: [{ name: 'main', image: 'busybox' }], volumes } })
     // The peer of `mail` writes into a folder of that name which is not this one.
@@ -172,6 +175,12 @@ describe('backup / state / volumes', () => {
     deepEqual(report.volumes, [{ claim: 'shop/logs', at, lack: 'its peer gone is gone' }, { claim: 'shop/orders', at, lack: undefined }, { claim: 'shop/photos', at: later, lack: undefined }])
     match(report.notes.join('\n'), /shop\/mail begins empty: the backup lacks it/)
     deepEqual((['orders', 'photos'] as const).map((name) => sourcesOf(fresh.volumeOf(name))[0]?.id), [snapshotOf('orders'), newer])
+    // An owner that came first would make an empty claim.
+    const lineOf = (title: string): number => report.lines.findIndex((line) => line.endsWith(title))
+    ok(lineOf('shop/orders') < lineOf('shop/operator'))
+    equal(claimNamed(store, 'shop/orders')?.metadata.ownerReferences?.[0]?.name, 'operator')
+    const again = await fresh.restore(saved, { namespace: 'shop' })
+    deepEqual([again.counts.made, again.volumes?.map(({ claim }) => claim)], [0, ['shop/logs', 'shop/orders', 'shop/photos']])
     // The Pod chooses the machine; a claim without one is filled at once.
     deepEqual(['orders', 'logs'].map((name) => claimNamed(store, `shop/${name}`)?.metadata.annotations?.[selectedNode]), [undefined, 'here'])
     const photos = fresh.volumeOf('photos')

@@ -142,7 +142,7 @@ describe('cli / verbs / backup and restore', () => {
     answer = report({ volumes: [{ claim: 'shop/orders', at: about.made }, { claim: 'shop/logs', at: about.newest, lack: 'its peer beta is gone' }] })
     match((await command.ask('restore', path('home.backup'), '--dry-run')).out.join('\n'), /shop\/orders would get its data as of .*\nshop\/logs would .* nothing newer: its peer beta is gone/)
     const { status, out } = await command.ask('restore', path('home.backup'))
-    deepEqual([status, out.slice(-2)], [1, ['shop/orders has its data', 'shop/logs does not have its data, and alpha keeps trying. The disk is full']])
+    deepEqual([status, out.slice(-2)], [1, ['shop/orders has its data', 'shop/logs does not have its data yet; it is tried again on alpha. The disk is full']])
   })
 
   it('goes to a bucket and back', async () => {
