@@ -196,7 +196,7 @@ class NodeKubelet implements Kubelet {
     this.#cgroups = new PodCgroups(deps.runtime, options.rootless ? undefined : options.cgroupParent)
     this.#pressure = new NodePressure({
       ...deps, machine: () => required(this.#machine, 'the machine'), cgroups: this.#cgroups, volumes: this.#volumes, workers: this.#workers,
-      logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), makeRoom: async (isOwnDisk) => await this.#reclaimer.makeRoom(isOwnDisk) || this.#imageRemoval.makeRoom(),
+      logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), makeRoom: async (isOwnDisk) => await this.#reclaimer.makeRoom(isOwnDisk, options.dataDirectory) || this.#imageRemoval.makeRoom(),
       containerUse: async (byProcesses) => (await readContainers({ ...this.#readerDeps(), isRootless: byProcesses })).containers,
       tell: (...event) => this.#tellNode(...event), onChange: () => this.#agent.hurry(),
     }, options)
@@ -267,7 +267,7 @@ class NodeKubelet implements Kubelet {
   }
 
   makeRoom(): Promise<boolean> {
-    return this.#reclaimer.makeRoom(true)
+    return this.#reclaimer.makeRoom(true, this.#options.dataDirectory)
   }
 
   get images(): Images {

@@ -91,11 +91,11 @@ export class Reclaimer implements Startable {
   }
 
   /**
-   * Removes the oldest folders of deleted volumes while their disk is short, and at least one if the caller knows that it is. Answers
-   * whether it removed any.
+   * Removes the oldest folders of deleted volumes while their disk is short, and at least one if the caller knows that the disk
+   * under `folder` is, and that is the same. Answers whether it removed any.
    */
-  async makeRoom(isKnownShort = false): Promise<boolean> {
-    return !this.#stopped && this.#volumes.hasSynced() && await this.#keeper.makeRoom(isKnownShort)
+  async makeRoom(isKnownShort = false, folder = this.#options.volumesDirectory): Promise<boolean> {
+    return !this.#stopped && this.#volumes.hasSynced() && await this.#keeper.makeRoom(isKnownShort ? folder : undefined)
   }
 
   #consider(volume: PersistentVolume): void {

@@ -76,9 +76,9 @@ export class FolderKeeper {
   }
 
   /** Removes the oldest kept folders while the disk is short. Answers whether it removed any. */
-  async makeRoom(isKnownShort: boolean): Promise<boolean> {
+  async makeRoom(shortFolder?: string): Promise<boolean> {
     await this.#load()
-    const hasRemoved = await this.#removals.run(() => this.#kept.makeRoom(isKnownShort))
+    const hasRemoved = await this.#removals.run(() => this.#kept.makeRoom(shortFolder))
     if (hasRemoved) this.#reporting.changed()
     return hasRemoved
   }

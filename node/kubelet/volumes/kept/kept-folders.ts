@@ -23,6 +23,12 @@ async function roomOf(folder: string): Promise<DiskRoom> {
   return { bytes: blocks * bsize, availableBytes: bavail * bsize, inodes: files, freeInodes: ffree }
 }
 
+/** By kind and size, since each subvolume of btrfs has a device number of its own. */
+async function isSameDisk(one: string, other: string): Promise<boolean> {
+  const [left, right] = await Promise.all([statfs(one), statfs(other)])
+  return left.type === right.type && left.blocks === right.blocks
+}
+
 export class KeptFolders {
   readonly #deps: KeptFoldersDeps
   readonly #directory: string
@@ -83,11 +89,12 @@ export class KeptFolders {
     await this.#finish(volume)
   }
 
-  /** Removes the oldest folders while the disk is short, and with `isKnownShort` at least one. Answers whether it removed any. */
-  async makeRoom(isKnownShort: boolean): Promise<boolean> {
+  /** Removes the oldest folders while the disk is short, and at least one if `shortFolder` lies on it. Answers whether it removed any. */
+  async makeRoom(shortFolder: string | undefined): Promise<boolean> {
     const before = this.#notes.size
     if (before === 0) return false
     const atFirst = await roomOf(this.#directory)
+    const isKnownShort = shortFolder !== undefined && await isSameDisk(shortFolder, this.#directory)
     let freedBytes = 0
     for (const { volume } of this.list()) {
       const now = await roomOf(this.#directory)

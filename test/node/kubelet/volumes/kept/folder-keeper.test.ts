@@ -120,11 +120,12 @@ describe('kubelet / volumes / kept / folder keeper', () => {
 
   it('makes room by the oldest folders, and no more than is needed', async () => {
     for (const name of ['a', 'b', 'c']) await deleted(name, 2 * mebibyte)
-    equal(await keeper.makeRoom(false), false)
+    equal(await keeper.makeRoom(), false)
     fill('living', 3 * mebibyte)
-    equal(await keeper.makeRoom(false), true)
+    equal(await keeper.makeRoom(), true)
     deepEqual(there('a', 'b', 'c', 'living'), [false, true, true, true])
-    equal(await keeper.makeRoom(true), true)
+    equal(await keeper.makeRoom(tmpdir()), false, 'that another disk is short')
+    equal(await keeper.makeRoom(folder), true)
     deepEqual(there('b', 'c'), [false, true])
     await eventually('the Node says so', () => listed().join() === 'c')
   })
@@ -132,7 +133,7 @@ describe('kubelet / volumes / kept / folder keeper', () => {
   it('makes room for inodes', async () => {
     await deleted('a')
     for (let i = 0; i < 180; i++) writeFileSync(join(folder, 'a', String(i)), '')
-    deepEqual([await keeper.makeRoom(false), there('a')], [true, [false]])
+    deepEqual([await keeper.makeRoom(), there('a')], [true, [false]])
   })
 
   it('keeps nothing on a disk that has no room for a note', async () => {
@@ -145,7 +146,7 @@ describe('kubelet / volumes / kept / folder keeper', () => {
     volumes.set('back', volumeNamed('back', { uid: 'new' }))
     used = ['used']
     equal(await takeBack(folder, undeleted('taken')), undefined)
-    for (let i = 0; i < 3; i++) await keeper.makeRoom(true)
+    for (let i = 0; i < 3; i++) await keeper.makeRoom(folder)
     deepEqual(there('back', 'used', 'taken'), [true, true, true])
     await lookUntil('only one is listed', () => listed().join() === 'used')
   })
