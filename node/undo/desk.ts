@@ -73,7 +73,7 @@ export class ChangeDesk {
   async list(wish: Wish, withCluster: boolean): Promise<ChangesView> {
     const { journal, name } = this.#deps
     const { changes, kinds } = await this.#look((wish.sinceMs ?? 0) - causeSpanMs)
-    const { changes: shown, wants } = selectShown(changes.all, wish, kinds, withCluster)
+    const { changes: shown, wants } = selectShown(changes.all, wish, kinds, withCluster, this.#deps.clock.wallMs())
     const states = wish.what === undefined ? undefined : await statesOf(journal, shown, wants)
     const views = shown.map((change): ChangeView => {
       const own = states?.get(change)
@@ -99,7 +99,7 @@ export class ChangeDesk {
   async #plan(wish: Wish, isForced: boolean, attempt = 1): Promise<Planned> {
     const look = await this.#look(0)
     const { changes, kinds } = look
-    const selection = selectUndone(changes.all, wish, kinds)
+    const selection = selectUndone(changes.all, wish, kinds, this.#deps.clock.wallMs())
     const { states, lost } = await this.#statesNow(selection, changes.all, kinds)
     const isThere = this.#ownersOf(states, kinds)
     const plan = planUndo(states, { isThere, ...this.#volumeWorld(look) }, isForced)

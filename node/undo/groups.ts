@@ -146,7 +146,7 @@ export class Changes {
   #callOf(entry: JournalEntry, by: Author, event: StoreEvent): Change {
     const caller = JSON.stringify([by.user, by.session ?? by.agent])
     const known = this.#open.get(caller)
-    if (known !== undefined && (by.session !== undefined || entry.timeMs - known.lastMs <= sameCallMs)) return known
+    if (known !== undefined && (by.session !== undefined || Math.abs(entry.timeMs - known.lastMs) <= sameCallMs)) return known
     const change = this.#begin(entry, event)
     this.#open.set(caller, change)
     return change

@@ -1,5 +1,6 @@
 // Which changes, and which objects of them, somebody means: by the number of a change, by an object's name as kubectl has it, by namespace and
-// by time. Without any of these it is the last change of a person. Pure.
+// by time. Without any of these it is the last change of a person. What a wrong clock has dated in the future is in no span of time. Pure.
+import { pastMs } from '../base/ahead.ts'
 import { ambiguousObject, noSuchChange, noSuchKind, nothingChanged } from './errors.ts'
 import { isPerson, type Change } from './groups.ts'
 import { placeOf, type KindTable } from './kinds.ts'
@@ -39,11 +40,11 @@ function namedBy({ what, namespace }: Wish, kinds: KindTable): (key: string) => 
 }
 
 /** The changes to show; `withCluster` also those that follow from nothing that anybody did. Throws noSuchChange, noSuchKind. */
-export function selectShown(all: readonly Change[], wish: Wish, kinds: KindTable, withCluster: boolean): Selection {
+export function selectShown(all: readonly Change[], wish: Wish, kinds: KindTable, withCluster: boolean, nowMs: number): Selection {
   const { what, sinceMs = 0 } = wish
   const wants = namedBy(wish, kinds)
   if (what !== undefined && isNumber(what)) return { changes: [changeOf(all, what)], wants }
-  return { wants, changes: all.filter((change) => change.lastMs >= sinceMs && (withCluster || change.by !== undefined) && change.objects.some(({ key, verb }) => verb !== 'passing' && wants(key))) }
+  return { wants, changes: all.filter((change) => pastMs(change.lastMs, nowMs) >= sinceMs && (withCluster || change.by !== undefined) && change.objects.some(({ key, verb }) => verb !== 'passing' && wants(key))) }
 }
 
 function changeOf(all: readonly Change[], id: string): Change {
@@ -53,11 +54,11 @@ function changeOf(all: readonly Change[], id: string): Change {
 }
 
 /** The changes to take back, newest last. Throws nothingChanged, noSuchChange, noSuchKind, ambiguousObject. */
-export function selectUndone(all: readonly Change[], wish: Wish, kinds: KindTable): Selection {
+export function selectUndone(all: readonly Change[], wish: Wish, kinds: KindTable, nowMs: number): Selection {
   const { what, sinceMs, until = Number.POSITIVE_INFINITY } = wish
   const isNamed = namedBy(wish, kinds)
   if (what !== undefined && isNumber(what)) return { changes: [changeOf(all, what)], wants: isNamed }
-  const found = all.filter((change) => isPerson(change) && Number(change.id) <= until && change.lastMs >= (sinceMs ?? 0) && change.objects.some(({ key, verb }) => verb !== 'passing' && isNamed(key)))
+  const found = all.filter((change) => isPerson(change) && Number(change.id) <= until && pastMs(change.lastMs, nowMs) >= (sinceMs ?? 0) && change.objects.some(({ key, verb }) => verb !== 'passing' && isNamed(key)))
   const changes = sinceMs === undefined ? found.slice(-1) : found
   if (changes.length === 0) throw nothingChanged.make({ what: what ?? '', namespace: wish.namespace ?? '' })
   if (what === undefined) return { changes, wants: isNamed }

@@ -1,7 +1,7 @@
 // The verb that says what was changed lately, by whom, and which fields: from the journal of the peer that answers.
 import type { ChangesView } from '../../base/control.ts'
 import { diffLines } from '../change-words.ts'
-import { pastTime } from '../past-time.ts'
+import { durationMs, pastTime } from '../past-time.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 
@@ -19,6 +19,10 @@ export function wishOf(flags: Flags, what: string | undefined, nowMs: number): {
   }
 }
 
+/** For a span, what this machine's clock shows now: the daemon counts the span by the cluster's. */
+export const ownClock = ({ since }: Flags): { readonly clockMs?: number } =>
+  (typeof since === 'string' && durationMs(since) !== undefined ? { clockMs: Date.now() } : {})
+
 const usualSpan = '24h'
 
 export const diffVerb: Verb = {
@@ -31,7 +35,8 @@ export const diffVerb: Verb = {
   examples: ['shoal diff --since 1h', 'shoal diff deployment/web -n shop', 'shoal diff 48213'],
   run: async (context: CliContext, args, flags) => {
     const what = whatOf(args)
-    const body = { ...wishOf(what === undefined ? { since: usualSpan, ...flags } : flags, what, Date.now()), all: flags['all'] === true }
+    const asked = what === undefined ? { since: usualSpan, ...flags } : flags
+    const body = { ...wishOf(asked, what, Date.now()), ...ownClock(asked), all: flags['all'] === true }
     const view = await askDaemon<ChangesView>(context, flags, { method: 'POST', path: '/changes', body, timeoutMs: journalTimeoutMs })
     for (const line of flags['json'] === true ? [JSON.stringify(view, null, 2)] : diffLines(view, what !== undefined)) context.out(line)
     return 0

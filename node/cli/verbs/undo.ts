@@ -7,7 +7,7 @@ import { stillGoing } from '../errors.ts'
 import { pollUntil } from '../polling.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
-import { journalTimeoutMs, whatOf, wishOf } from './diff.ts'
+import { journalTimeoutMs, ownClock, whatOf, wishOf } from './diff.ts'
 
 const goingPollMs = 1_000
 const goingTimeoutMs = 5 * 60_000
@@ -17,7 +17,7 @@ const actTimeoutMs = 30 * 60_000
 type Wish = ReturnType<typeof wishOf> & { readonly until?: number }
 
 const ask = (context: CliContext, flags: Flags, wish: Wish, isDone: boolean): Promise<UndoView> =>
-  askDaemon<UndoView>(context, flags, { method: 'POST', path: '/undo', body: { ...wish, force: flags['force'] === true, do: isDone }, timeoutMs: isDone ? actTimeoutMs : journalTimeoutMs })
+  askDaemon<UndoView>(context, flags, { method: 'POST', path: '/undo', body: { ...wish, ...ownClock(flags), force: flags['force'] === true, do: isDone }, timeoutMs: isDone ? actTimeoutMs : journalTimeoutMs })
 
 /** The plan, once nothing of it is still being deleted. */
 async function settledPlan(context: CliContext, flags: Flags, wish: Wish): Promise<UndoView> {

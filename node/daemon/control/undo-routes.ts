@@ -9,9 +9,11 @@ const textOf = (body: unknown, field: string): string | undefined => {
   return typeof value === 'string' && value !== '' ? value : undefined
 }
 
-function wishOf(body: unknown): Wish {
-  const [sinceMs, until] = [fieldOf(body, 'sinceMs'), fieldOf(body, 'until')]
-  return { what: textOf(body, 'what'), namespace: textOf(body, 'namespace'), sinceMs: typeof sinceMs === 'number' ? sinceMs : undefined, ...(typeof until === 'number' ? { until } : {}) }
+/** With a span such as `10m` the command says what its own clock shows, which may be wrong: the span counts by the cluster's. */
+function wishOf(body: unknown, nowMs: number): Wish {
+  const [sinceMs, until, clockMs] = [fieldOf(body, 'sinceMs'), fieldOf(body, 'until'), fieldOf(body, 'clockMs')]
+  const shiftMs = typeof clockMs === 'number' ? nowMs - clockMs : 0
+  return { what: textOf(body, 'what'), namespace: textOf(body, 'namespace'), sinceMs: typeof sinceMs === 'number' ? sinceMs + shiftMs : undefined, ...(typeof until === 'number' ? { until } : {}) }
 }
 
 /** Routes about changes. What answers them is loaded with the first question: most peers are never asked. */
@@ -21,11 +23,11 @@ export function changeRoutes(deps: DeskDeps): ControlRoutes {
   return {
     'POST /changes': async ({ body }) => {
       const asked = await body()
-      return (await opened()).list(wishOf(asked), fieldOf(asked, 'all') === true)
+      return (await opened()).list(wishOf(asked, deps.clock.wallMs()), fieldOf(asked, 'all') === true)
     },
     'POST /undo': async ({ body }) => {
       const asked = await body()
-      return (await opened()).undo(wishOf(asked), { isForced: fieldOf(asked, 'force') === true, isDone: fieldOf(asked, 'do') === true })
+      return (await opened()).undo(wishOf(asked, deps.clock.wallMs()), { isForced: fieldOf(asked, 'force') === true, isDone: fieldOf(asked, 'do') === true })
     },
   }
 }
