@@ -23,7 +23,7 @@ release=trixie
 # What a machine has besides Debian's base: a server with ufw as people have it, and the programs that Shoal needs.
 packages=(
   systemd-sysv systemd-resolved udev dbus linux-image-cloud-amd64 apparmor openssh-server procps kmod ca-certificates iputils-ping
-  ufw wireguard-tools wireguard-go containerd runc containernetworking-plugins nftables iproute2 conntrack socat
+  ufw wireguard-tools wireguard-go containerd runc containernetworking-plugins nftables iproute2 conntrack socat restic rsync
   nfs-common nfs-kernel-server open-iscsi tgt e2fsprogs
 )
 
