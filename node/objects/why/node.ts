@@ -3,6 +3,7 @@ import type { Node } from '../generated/core-v1.ts'
 import { isPodTerminal } from '../pods/lifecycle.ts'
 import { shortagesOf } from '../pods/node-shortages.ts'
 import { amountsOf, podRequests } from '../pods/requests.ts'
+import { isShutDown } from '../pods/shutdown.ts'
 import { broken, note, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { finalizerCauses } from './deletion.ts'
@@ -10,8 +11,9 @@ import { kinds } from './kinds.ts'
 import { amountText, counted, forHowLong } from './words.ts'
 import type { World } from './world.ts'
 
-function readyCauses({ status }: Node, nowMs: number): readonly Cause[] {
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready')
+function readyCauses(node: Node, nowMs: number): readonly Cause[] {
+  if (isShutDown(node)) return [broken('Its machine was told to reboot or to power off, and is not back yet', 'Wait for it, or switch it on: all comes back by itself.')]
+  const ready = node.status?.conditions?.find(({ type }) => type === 'Ready')
   if (ready?.status === 'True') return []
   const since = forHowLong(ready?.lastTransitionTime, nowMs)
   if (ready?.status === 'False') return [broken(`It has not been Ready${since}: ${ready.message ?? ready.reason ?? ''}`, 'Run `shoal doctor` on that machine.')]
