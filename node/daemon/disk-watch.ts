@@ -79,7 +79,7 @@ export class DiskWatch implements Startable {
       else logger.error('the disk under the store is full', disk)
       this.#disk = disk
       this.#replenishMs = 0
-      agreed.disks.measured(disk)
+      agreed.measuredDisk(disk)
       this.#tell()
     }
     // Where a majority is full, somebody of it has to lead and to collect garbage.

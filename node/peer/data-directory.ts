@@ -10,6 +10,7 @@ import type { KeyedCertificate } from '../identity/ca.ts'
 import { readPeerKey, writePeerKey, type PeerKey } from '../identity/peer-key.ts'
 import { readNetwork } from '../objects/cluster-ranges.ts'
 import { segmentNumbers } from '../store/log/segment-file.ts'
+import { Reserve } from '../store/reserve.ts'
 import { clusterFileDamaged, dataDirectoryEmpty, dataDirectoryTaken } from './errors.ts'
 import { readLineage, type LeftIncarnation, type Lineage } from './lineage.ts'
 import { isObject, parseObject, strings, tunnelFields } from './records.ts'
@@ -251,6 +252,7 @@ export class DataDirectory {
     this.writeClusterFile({ ...file, ...lineage })
     // What was being received is of the incarnation that is left.
     rmSync(this.incoming, { recursive: true, force: true })
+    new Reserve(this.logOf(file.incarnation)).discard()
     this.#keepIncarnations([file.incarnation, lineage.incarnation])
   }
 

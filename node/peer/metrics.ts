@@ -14,7 +14,7 @@ export const clockAheadGauge = gauge(
   'shoal_peer_clock_ahead_seconds', "How far this machine's clock is ahead of the cluster's time; negative if it is behind.",
 )
 
-export const diskFullGauge = gauge('shoal_peer_disk_full', '1 while the disk under the log is full and this peer takes no part in writes, 0 otherwise.')
+export const diskFullGauge = gauge('shoal_peer_disk_full', '1 while the disk under the log is full, also while this peer goes on from its reserve; 0 otherwise.')
 
 export const refusedCounter = counter('shoal_peer_refused_total', 'Connections, streams and messages of others that this peer refused.', ['reason'])
 

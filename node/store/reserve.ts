@@ -76,6 +76,11 @@ export class Reserve {
     }
   }
 
+  /** For a log that is not written any more. */
+  discard(): void {
+    for (const name of pieceNames) this.#remove(name)
+  }
+
   #has(name: string): boolean {
     return existsSync(join(this.#directory, name))
   }

@@ -15,7 +15,7 @@ import type { StateStore } from '../../store/types.ts'
 import { noAgreement } from '../errors.ts'
 import { majorityWaitMs } from '../limits.ts'
 import { diskFullGauge, proposalSeconds, quorumGauge } from '../metrics.ts'
-import { FullDisks } from './full-disks.ts'
+import { type FullDisk, FullDisks } from './full-disks.ts'
 import { Proposals, type ProposalCounter } from './proposals.ts'
 import { systemPrefix } from '../records.ts'
 import type { Order } from '../types.ts'
@@ -133,10 +133,15 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
   /** The disk under the log is full, or has room again. */
   roomChanged(full: boolean): void {
     this.#diskFull = full
-    this.#deps.metrics.gauge(diskFullGauge).set({}, full ? 1 : 0)
     if (!full) return this.#watcher?.look()
     this.#watcher?.ranOut()
     this.#stopWaitingForRoom()
+  }
+
+  /** What the watcher has found of this peer's own disk. */
+  measuredDisk(disk: FullDisk | undefined): void {
+    this.disks.measured(disk)
+    this.#deps.metrics.gauge(diskFullGauge).set({}, disk === undefined ? 0 : 1)
   }
 
   /** Takes another peer's word of its disk; undefined when the frame is about something else. */
