@@ -1,10 +1,29 @@
-// Shutdowns where no third machine helps: of the one that votes in a cluster of two, and of a cluster of one.
+// Shutdowns where no third machine helps: of the one that votes in a cluster of two, of a guest with a local volume, and of a cluster of one.
 import { deepEqual, equal } from 'node:assert/strict'
 import { freshHome, TestCluster } from '../../support/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 import { shutDown, webOn } from '../../support/shutting-down.ts'
 
 const patienceMs = 90_000
+
+const database = `
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: db }
+spec:
+  selector: { matchLabels: { app: db } }
+  template:
+    metadata: { labels: { app: db } }
+    spec:
+      nodeSelector: { shoal.dev/guest: 'true' }
+      containers:
+      - name: main
+        image: busybox
+        imagePullPolicy: IfNotPresent
+        command: [sh, -c, 'trap "sleep 1; echo stopped >> /data/log; exit" TERM; echo started >> /data/log; sleep 100000 & wait']
+        volumeMounts: [{ name: data, mountPath: /data }]
+  volumeClaimTemplates: [{ metadata: { name: data }, spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } } }]
+`
 
 describe('e2e / unattended / shutdown of small clusters', function () {
   this.timeout(300_000)
@@ -25,6 +44,19 @@ describe('e2e / unattended / shutdown of small clusters', function () {
         return back?.role === 'learner' && back.state === 'alive' && back.trouble === undefined
       }, patienceMs)
     }
+  })
+
+  it('a Pod with a local volume on a guest stops in its time, and waits for its machine', async () => {
+    cluster = await TestCluster.upIn(freshHome(), '--peers', '1', '--guests', '1')
+    await cluster.apply(database)
+    const ready = () => eventually('the Pod', async () => (await cluster.readyPods('app=db'))[0], patienceMs)
+    const guest = (await ready()).spec?.nodeName ?? ''
+    await shutDown(cluster, guest)
+    await cluster.local.killMachine(guest)
+    await eventually('the others to know', async () => (await cluster.kubectl.ok(['get', 'node', guest, '-o', 'json'])).includes('node.kubernetes.io/unreachable'), patienceMs)
+    await cluster.local.startMachine(guest)
+    await ready()
+    await eventually('its start', async () => await cluster.kubectl.ok(['exec', 'db-0', '--', 'cat', '/data/log']) === 'started\nstopped\nstarted\n', patienceMs)
   })
 
   it('on the only machine the same Pods run again after the boot', async () => {
