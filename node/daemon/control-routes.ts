@@ -29,6 +29,8 @@ import type { Location } from './location.ts'
 import { callKubelet } from './other-kubelets.ts'
 import { statusOf } from './control/status.ts'
 import { pressureFindings } from './control/pressure-findings.ts'
+import { rebootFindings } from '../upgrade/reboots/findings.ts'
+import { readReboots } from '../upgrade/reboots/records.ts'
 import { rotationRoutes } from './control/rotation-routes.ts'
 import { survivorRoutes } from './control/survivor-routes.ts'
 import { trustRoutes } from './control/trust-routes.ts'
@@ -67,7 +69,11 @@ export interface MemberParts {
 export function memberRoutes(parts: MemberParts): ControlRoutes {
   const { store, peer, clock, name, access } = parts
   const refuse = (): Promise<never> => Promise.reject(alreadyMember.make({ name }))
-  const examine = async (): Promise<DoctorReport['findings']> => [...pressureFindings(access.nodes()), ...await parts.examineNetwork?.() ?? []]
+  const examine = async (): Promise<DoctorReport['findings']> => [
+    ...pressureFindings(access.nodes()),
+    ...rebootFindings(readReboots(store), peer.peers(), clock.wallMs()),
+    ...await parts.examineNetwork?.() ?? [],
+  ]
   return {
     'GET /state': () => Promise.resolve(stateOf(name, 'member')),
     'POST /init': refuse,

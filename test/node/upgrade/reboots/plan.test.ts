@@ -2,6 +2,7 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { rebootMostMs, rebootPauseMs, rebootSettleMs } from '../../../../node/upgrade/limits.ts'
 import type { Machine } from '../../../../node/upgrade/plan.ts'
+import { rebootFindings } from '../../../../node/upgrade/reboots/findings.ts'
 import { planReboots, type RebootView } from '../../../../node/upgrade/reboots/plan.ts'
 import type { RebootRequest, Reboots, Turn } from '../../../../node/upgrade/reboots/records.ts'
 
@@ -52,6 +53,8 @@ describe('upgrade / reboots / plan', () => {
     const { turn, notes } = plan(inTurn('rebooting'), [machine('a', asks, { state: 'gone' }), ...others, machine('d'), machine('e')], { nowMs: 100 * rebootPauseMs })
     equal(turn?.peer, 'a')
     match(notes['a'] ?? '', /NOT BACK from its reboot after 15 minutes/)
+    const levelsAt = (nowMs: number) => rebootFindings({ ...inTurn('rebooting'), notes }, [machine('a'), ...others], nowMs).map(({ level }) => level)
+    deepEqual([levelsAt(0), levelsAt(rebootMostMs)], [[], ['broken']])
     equal(plan(inTurn('rebooting'), [...others, machine('d')]).turn?.peer, 'b')
   })
 
