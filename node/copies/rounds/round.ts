@@ -19,8 +19,6 @@ import { beforeShrinking, cutBack } from './thinning.ts'
 import type { Destination, RoundDeps, RoundOrder } from './types.ts'
 import { keepUp } from './upkeep.ts'
 
-export type { Learnt } from './types.ts'
-
 /** Whether the volume is copied so often that what makes its next instant quick is worth its room: in rounds, or for a move. */
 export const isCopiedOften = ({ everyMs, requests }: CopyAssignment): boolean =>
   everyMs !== undefined || requests.some(({ to = '' }) => placeSecretOf(to) === undefined)
