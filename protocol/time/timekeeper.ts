@@ -52,6 +52,9 @@ function setBack(fromMs: WallMs, toMs: WallMs): Transaction {
   return { conditions: [{ kind: 'featureLevel', atLeast: timeLevel }], writes: [{ kind: 'put', key: timeKey, value, terminating: false }] }
 }
 
+/** A daemon that was away for a moment writes at once, and its entries must not seem older than a recovery that happened meanwhile. */
+const earliestNowMs = ({ machineMs, agreedMs }: TimeView): WallMs => (areTogether(machineMs, agreedMs) ? Math.max(machineMs, agreedMs) : agreedMs)
+
 /** Offsets are to this machine's boot-time clock. */
 export class Timekeeper {
   readonly #self: PeerId
@@ -104,7 +107,7 @@ export class Timekeeper {
     const hasAgreedMore = view.agreedMs !== this.#agreedMs
     // The log is still being applied, and may also set the time back.
     const isAnother = this.#agreedMs === undefined || !areTogether(view.agreedMs, view.bootMs + this.#knownOffsetMs)
-    if (hasAgreedMore && isAnother && !this.isKnown) this.#knownOffsetMs = view.agreedMs - view.bootMs
+    if (hasAgreedMore && isAnother && !this.isKnown) this.#knownOffsetMs = earliestNowMs(view) - view.bootMs
     this.#agreedMs = view.agreedMs
     if (!this.#decides(view)) {
       this.#stopDeciding()

@@ -17,7 +17,7 @@ export const timeMutants: readonly Mutant[] = [
   {
     name: 'a leader that has not heard the time stamps entries by its own clock',
     file: 'protocol/time/timekeeper.ts',
-    find: 'this.#knownOffsetMs = view.agreedMs - view.bootMs',
+    find: 'this.#knownOffsetMs = earliestNowMs(view) - view.bootMs',
     replace: 'this.#knownOffsetMs = Math.max(view.agreedMs, view.machineMs) - view.bootMs',
     hunts: off,
   },

@@ -102,6 +102,12 @@ describe('protocol / time', () => {
     }
   }
 
+  it('is in the entries at once after a short stop, though no other clock is heard', () => {
+    const machines = new Machines('a', 'b')
+    machines.restart(20_000, { a: 0 })
+    allAt(0, machines.run(1_000))
+  })
+
   it('is not moved by guests, however many', () => {
     const machines = new Machines('a', 'g1', 'g2', 'g3')
     machines.set({ g1: day, g2: day, g3: day })
