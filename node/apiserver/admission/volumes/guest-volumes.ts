@@ -23,7 +23,8 @@ function ownAnnotations(volume: JsonObject): readonly string[] {
 
 /** Whether a guest may make `volume` of `old`. */
 export function isGuestsToWrite(volume: JsonObject, old: JsonObject): boolean {
-  const without = Object.fromEntries(ownAnnotations(old).map((name) => [name, undefined]))
+  const own = ownAnnotations(old)
+  const without = Object.fromEntries(own.map((name) => [name, undefined]))
   const rest = (one: JsonObject): JsonObject => withFields(one, {
     metadata: withFields(objectIn(one, 'metadata'), {
       resourceVersion: undefined,
@@ -35,5 +36,6 @@ export function isGuestsToWrite(volume: JsonObject, old: JsonObject): boolean {
   const finalizers = stringsIn(volume, 'metadata', 'finalizers')
   const before = stringsIn(old, 'metadata', 'finalizers')
   const isFolderGone = isTerminating(old) && isEqual(finalizers, before.filter((one) => one !== folderFinalizer))
-  return isEqual(rest(volume), rest(old)) && (isFolderGone || isEqual(finalizers, before))
+  const isReport = own.length > 0 && isEqual(finalizers, before)
+  return isEqual(rest(volume), rest(old)) && (isFolderGone || isReport)
 }
