@@ -9,7 +9,7 @@ export const startsPatienceMs = 30_000
 /** A probe or a hook that failed while its container was frozen is repeated so often; then its failure counts. */
 export const disturbedRepeats = 2
 
-/** Passes while the Pods run end with one that is this short, */
+/** Passes while the Pods run end with one that has copied for no longer than this, */
 export const shortPassMs = 250
 /** or that took more than this share of the one before, */
 export const passProgressShare = 0.75

@@ -13,12 +13,14 @@ import {
   allowance, type Entry, fingerprint, fragmented, isFile, isFolder, isLinked, isQuiet, looksAlike, type PassPlan, planPass, unsettled,
 } from './plan.ts'
 
-/** What came of a pass. */
+/** What came of a pass while Pods write. */
 export interface PassReport {
   /** Whether the staging folder was equal to the volume when the pass began. */
   readonly wasEqual: boolean
+  /** No further pass makes this shorter. */
+  readonly listMs: number
   /** Without the wait for the disk, which the last pass does not have. */
-  readonly tookMs: number
+  readonly copyMs: number
 }
 
 type Changes = PassPlan['changed']
@@ -79,7 +81,8 @@ export class Passes {
     const fromMs = this.#now()
     const plan = this.#plan()
     const listed = { fromMs, toMs: this.#now() }
-    if (plan.gone.length === 0 && plan.changed.length === 0) return { wasEqual: true, tookMs: performance.now() - startMs }
+    const listMs = performance.now() - startMs
+    if (plan.gone.length === 0 && plan.changed.length === 0) return { wasEqual: true, listMs, copyMs: 0 }
     const quiet = new Set(plan.changed.filter(([, entry]) => isQuiet(entry, listed)).map(([path]) => path))
     const flushMs = quiet.size === 0 ? 0 : this.#flush()
     // What is compared ceases to share blocks, in the end all of them.
@@ -87,18 +90,16 @@ export class Passes {
     const settling = this.#copyContent(plan, isToCompare).filter(([path]) => quiet.has(path))
     // rsync fails in many ways for files that move. A failure that stays is told by the last pass.
     if (copyRest(settling) === undefined && this.#canSettle) this.#settle(settling)
-    return { wasEqual: false, tookMs: performance.now() - startMs - flushMs }
+    return { wasEqual: false, listMs, copyMs: performance.now() - startMs - listMs - flushMs }
   }
 
   /** The pass while nobody writes: after it the two are equal. Throws noInstant. */
-  last(): PassReport {
-    const startMs = performance.now()
+  last(): void {
     const plan = this.#plan()
     const copied = this.#copyContent(plan, (path, { size }) => size < cloneLeastBytes || this.#compared.has(path))
     if (copied.length < plan.changed.length) throw this.#refusal('other', 'something other than its Pods moves files in it')
     const failure = copyRest(copied)
     if (failure !== undefined) throw this.#refusal('other', `rsync failed: ${failure}`)
-    return { wasEqual: plan.gone.length === 0 && copied.length === 0, tookMs: performance.now() - startMs }
   }
 
   /** Leaves what is known for the next instant. */

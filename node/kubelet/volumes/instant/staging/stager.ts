@@ -21,8 +21,9 @@ let passes: Passes | undefined
 function answer(step: string): Answer {
   try {
     passes ??= new Passes(volume)
-    if (step === 'live' || step === 'last') return { report: passes[step]() }
-    passes.note()
+    if (step === 'live') return { report: passes.live() }
+    if (step === 'last') passes.last()
+    else passes.note()
     return {}
   } catch (error) {
     if (noInstant.is(error)) return { refusal: error.details }

@@ -2,6 +2,7 @@
 // They are done by a program (stager.ts) to which the kernel refuses to follow links: it reads as root, and a Pod may put a link to the
 // machine's own files in place of a folder at any moment.
 import { fileURLToPath } from 'node:url'
+import { required } from '../../../../../protocol/base/assert.ts'
 import { Dialogue } from '../../../../platform/dialogue.ts'
 import { runCommand } from '../../../../platform/processes.ts'
 import { noInstant, type Obstacle } from '../errors.ts'
@@ -48,12 +49,13 @@ export class Staging {
     let beforeMs = Infinity
     for (let count = 1; ; count++) {
       onPass()
-      const { wasEqual = false, tookMs = 0 } = (await this.#ask('live', signal)).report ?? {}
-      if (wasEqual || tookMs <= shortPassMs) return wasEqual
-      if (count < livePassesMost && tookMs <= beforeMs * passProgressShare) {
-        beforeMs = tookMs
+      const { wasEqual, listMs, copyMs } = required((await this.#ask('live', signal)).report, 'the report of a pass')
+      if (wasEqual) return true
+      if (count < livePassesMost && copyMs > shortPassMs && copyMs <= beforeMs * passProgressShare) {
+        beforeMs = copyMs
         continue
       }
+      const tookMs = listMs + copyMs
       if (tookMs <= freezeMostMs) return false
       const reason = `its Pods would stand still for ${Math.round(tookMs / 1000)} s, and ${freezeMostMs / 1000} s are the most: keep so large a volume on btrfs`
       throw this.#refusal('time', reason)
