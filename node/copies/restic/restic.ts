@@ -1,4 +1,4 @@
-// Runs restic, from 0.14 on, against one repository. It runs behind everything else of the machine, ends with the daemon, and gets its
+// Runs restic, from 0.14 on, against one repository. It ends with the daemon, and gets its
 // secrets by the environment, never as arguments. What is copied when, and what is kept, is decided elsewhere.
 import { mkdir, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
@@ -21,6 +21,8 @@ export interface ResticAccess {
   readonly password: string
   /** For restic's cache, which is encrypted as the repository is, and its files in the making. One run at a time has it. */
   readonly cacheDirectory: string
+  /** No Pod waits for it. */
+  readonly isBackground?: boolean
   /** Ends the run. */
   readonly signal: AbortSignal
 }
@@ -32,8 +34,10 @@ const notFound = 127
 const firstBySignal = 128
 /** So much of a snapshot's id is kept. */
 const idChars = 12
-/** It dies with the daemon, is the first to be ended if memory runs out, and comes last for processor and disk, without starving. */
-const behind = ['--pdeathsig', 'KILL', 'choom', '-n', '1000', '--', 'nice', '-n', '19', 'ionice', '-t', '-c', '2', '-n', '7']
+/** It dies with the daemon, and is the first to be ended if memory runs out. */
+const expendable = ['--pdeathsig', 'KILL', 'choom', '-n', '1000', '--']
+/** It comes last for processor and disk, without starving. */
+const behind = ['nice', '-n', '19', 'ionice', '-t', '-c', '2', '-n', '7']
 
 /** Each function rejects with holderFailed, holderFull, copyDamaged or resticFailed. */
 export class Restic {
@@ -102,14 +106,14 @@ export class Restic {
 
   /** Runs any command of restic; answers what it has printed. */
   async run(args: readonly string[], cwd?: string): Promise<string> {
-    const { files, repository, password, cacheDirectory, signal } = this.#access
+    const { files, repository, password, cacheDirectory, signal, isBackground = false } = this.#access
     // Always the same, so that what a killed daemon has left there goes with the next run.
     const temporary = join(cacheDirectory, 'tmp')
     await mkdir(temporary, { recursive: true, mode: 0o700 })
     const gateway = await openGateway(files, repository)
     try {
       const env = environmentWith({ RESTIC_REPOSITORY: gateway.url, RESTIC_PASSWORD: password, RESTIC_CACHE_DIR: cacheDirectory, TMPDIR: temporary, TZ: 'UTC' })
-      const { status, stdout, stderr } = await runCommand('setpriv', [...behind, 'restic', ...args], {
+      const { status, stdout, stderr } = await runCommand('setpriv', [...expendable, ...(isBackground ? behind : []), 'restic', ...args], {
         env, cwd: cwd ?? temporary, signal: AbortSignal.any([signal, gateway.failed]),
       })
       signal.throwIfAborted()

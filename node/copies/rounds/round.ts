@@ -80,7 +80,9 @@ export class Round {
     const { learnt, signal } = this.#order
     const known = learnt.get(repository) ?? {}
     learnt.set(repository, known)
-    const open = await this.#deps.repositories.open(this.#name, { holder: delivery.holder, repository }, signal)
+    // A copy that is requested for a peer is a move's, whose Pod may be stopped.
+    const isBackground = delivery.tags.length === 0 || placeSecretOf(delivery.holder) !== undefined
+    const open = await this.#deps.repositories.open(this.#name, { holder: delivery.holder, repository }, signal, isBackground)
     return { ...open, ...delivery, learnt: known }
   }
 
