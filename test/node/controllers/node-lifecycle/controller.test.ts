@@ -1,10 +1,12 @@
 // Pods that must be unique on a node that is gone: they stay until the leader says that its lease is over, then go at once and
 // in the version that was seen before, and their addresses are fenced. All others go as their tolerations say.
 import { deepEqual, equal, ok } from 'node:assert/strict'
+import { timestamp } from '../../../../node/base/clock.ts'
 import { fencedPods } from '../../../../node/objects/pods/fence.ts'
 import type { Job } from '../../../../node/objects/generated/batch-v1.ts'
 import type { Node, Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
+import { taintNotReady } from '../../../../node/objects/pods/tolerations.ts'
 import { ControlPlane } from '../../../support/control-plane.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { makeClaim, makeVolume } from '../../../support/volume-fixtures.ts'
@@ -45,6 +47,25 @@ describe('controllers / node lifecycle / controller', () => {
       deepEqual(left.map(({ metadata }) => metadata.name).sort(), conditions.length === 0 ? ['db-0'] : ['bare', 'db-0'])
     })
   }
+
+  it('the time in which a machine was off with the whole cluster does not count against its Pods; the time after its boot does', async () => {
+    const staying = (): number => plane.pods().filter((pod) => pod.spec?.nodeName === 'n1' && pod.metadata.deletionTimestamp === undefined).length
+    const tolerations = [{ key: taintNotReady, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 300 }]
+    for (const { metadata } of plane.pods()) {
+      plane.api.change(`/api/v1/namespaces/default/pods/${metadata.name}`, (pod: Pod): Pod => ({ ...pod, spec: { containers: [], ...pod.spec, tolerations } }))
+    }
+    const lastNight = timestamp(plane.clock.wallMs() - 8 * 3_600_000)
+    plane.api.change('/api/v1/nodes/n1', (node: Node): Node => ({
+      ...node,
+      spec: { ...node.spec, taints: [{ key: taintNotReady, effect: 'NoExecute', timeAdded: lastNight }] },
+      status: { ...node.status, conditions: [{ type: 'Ready', status: 'False' }, { type: 'Shutdown', status: 'True' }] },
+    }))
+    await wait(100)
+    await wait(200_000)
+    equal(staying(), 2)
+    await wait(200_000)
+    equal(staying(), 0)
+  })
 
   it('waits for the end of the lease, and never asks about what may move at once', async () => {
     const before = db()?.metadata.uid
