@@ -81,8 +81,11 @@ export async function measurePods(deps: DiskUseDeps, pods: readonly Pod[], measu
   }))
 }
 
-/** What the claims of Pods occupy. */
+/** What the claims of Pods occupy; without those on another disk, and those for which the time was too short. */
 export async function measureClaims(folders: readonly ClaimFolder[], measure: Measure): Promise<readonly ClaimUse[]> {
   const amounts = await count(folders.map(({ path }) => path), measure)
-  return folders.map((each) => ({ ...each, used: amounts.get(each.path) ?? 0 }))
+  return folders.flatMap((each) => {
+    const used = amounts.get(each.path)
+    return used === undefined ? [] : [{ ...each, used }]
+  })
 }

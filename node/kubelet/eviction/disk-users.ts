@@ -91,9 +91,11 @@ export class DiskUsers {
     await this.#noteNewborn()
     for (const unit of units) {
       const sizes = this.#before[unit]
-      const measured = await measureClaims(folders.filter(({ path }) => isDue || !sizes.has(path)), { unit })
+      const due = folders.filter(({ path }) => isDue || !sizes.has(path))
+      const measured = await measureClaims(due, { unit })
       for (const path of sizes.keys()) if (!folders.some((each) => each.path === path)) sizes.delete(path)
-      for (const { path, used } of measured) sizes.set(path, used)
+      // One that could not be measured is not blamed for having grown.
+      for (const { path } of due) sizes.set(path, measured.find((each) => each.path === path)?.used ?? Infinity)
     }
   }
 

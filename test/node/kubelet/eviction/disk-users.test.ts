@@ -94,6 +94,16 @@ describe('kubelet / eviction / disk users', () => {
     await users.noteClaims([disk(50 * mebi)])
     equal(await charged(), 0)
   })
+  it('does not take a claim that could not be measured for an empty one', async () => {
+    const pods = [makePod({}, { uid: 'a' })]
+    const users = usersOf(pods)
+    write('claim/old', 2 * mebi)
+    const programs = process.env['PATH']
+    // Like a `du` whose time is over, one that is not found says nothing.
+    process.env['PATH'] = join(folder, 'none')
+    await users.noteClaims([disk(50 * mebi)]).finally(() => { process.env['PATH'] = programs })
+    equal((await users.charges(pods, disk(0)))[0]?.used, 0)
+  })
   it('finds the writable layers of containers among the mounts', () => {
     const id = 'ab'.repeat(32)
     const mounts = `30 1 8:1 / / rw - ext4 /dev/sda1 rw
