@@ -31,9 +31,9 @@ async function setSlice(group: string, properties: readonly string[]): Promise<v
 const sliceAmount = (amount: number): string => (amount === Infinity ? 'infinity' : String(amount))
 
 /** Runtimes round the quotas of containers up to whole percents for systemd, and a Pod needs no less. */
-function boundSlice(group: string, { cpuQuota, memoryBytes }: CgroupBounds): Promise<void> {
+function sliceBounds({ cpuQuota, memoryBytes }: CgroupBounds): readonly string[] {
   const cpu = cpuQuota === Infinity ? '' : `${Math.ceil((100 * cpuQuota) / cpuPeriodMicros)}%`
-  return setSlice(group, [`CPUQuota=${cpu}`, `MemoryMax=${sliceAmount(memoryBytes)}`])
+  return [`CPUQuota=${cpu}`, `MemoryMax=${sliceAmount(memoryBytes)}`]
 }
 
 /** A refusal of the kernel as limitsFailed; other errors as they are. */
@@ -47,6 +47,8 @@ export class PodCgroups {
   /** Undefined without control groups. */
   readonly #root: string | undefined
   #driver: CgroupDriver | undefined
+  /** The processor shares that groups were given, by their paths. */
+  readonly #shares = new Map<string, number>()
 
   constructor(runtime: Pick<Runtime, 'cgroupDriver'>, root: string | undefined) {
     this.#runtime = runtime
@@ -68,7 +70,9 @@ export class PodCgroups {
   /** Sets the processor shares of a group, given by its path below that of all Pods; false while there is no such group. */
   async weigh(group: string, shares: number): Promise<boolean> {
     if (this.#root === undefined) return true
-    return setCpuShares(cgroupPath(await this.#known(), this.#root, group.split('/')), shares)
+    const path = cgroupPath(await this.#known(), this.#root, group.split('/'))
+    this.#shares.set(path, shares)
+    return setCpuShares(path, shares)
   }
 
   /**
@@ -83,7 +87,7 @@ export class PodCgroups {
       const widest = { cpuQuota: Math.max(now.cpuQuota, wanted.cpuQuota), memoryBytes: Math.max(now.memoryBytes, wanted.memoryBytes) }
       const next = how === 'exactly' ? wanted : widest
       if (isEqual(now, next)) return
-      await (this.#driver === 'systemd' ? boundSlice(group, next) : setCgroupBounds(group, next, abilities))
+      await (this.#driver === 'systemd' ? this.#boundSlice(group, sliceBounds(next)) : setCgroupBounds(group, next, abilities))
     } catch (error) {
       throw asLimitsFailed(error)
     }
@@ -97,7 +101,7 @@ export class PodCgroups {
   /** Bounds the memory or the processes of a group; only the latter may be Infinity. Rejects with limitsFailed. */
   async limit(group: string, what: Bounded, amount: number, files: GroupFiles): Promise<void> {
     try {
-      if (this.#driver === 'systemd') await setSlice(group, [`${what === 'memory' ? 'MemoryMax' : 'TasksMax'}=${sliceAmount(amount)}`])
+      if (this.#driver === 'systemd') await this.#boundSlice(group, [`${what === 'memory' ? 'MemoryMax' : 'TasksMax'}=${sliceAmount(amount)}`])
       else await writeFile(files.limitPath(group, what), amount === Infinity ? 'max' : String(amount), { flag: 'r+' })
     } catch (error) {
       throw asLimitsFailed(error)
@@ -110,6 +114,7 @@ export class PodCgroups {
     if (root === undefined) return []
     const driver = await this.#known()
     const paths = qualities.map((quality) => cgroupPath(driver, root, [quality, `pod${podUid}`]))
+    for (const path of paths) this.#shares.delete(path)
     // Systemd would go on to list a slice whose group somebody else removed. It knows one of the three; what is left is seen below.
     if (driver === 'systemd') {
       const slices = paths.map((path) => basename(path))
@@ -118,6 +123,13 @@ export class PodCgroups {
     }
     const gone = await Promise.all(paths.map(removeCgroup))
     return paths.filter((_, index) => gone[index] !== true)
+  }
+
+  /** With any property systemd writes all that it knows of a group, and so its usual weight in the place of ours. */
+  async #boundSlice(group: string, properties: readonly string[]): Promise<void> {
+    await setSlice(group, properties)
+    const shares = this.#shares.get(group)
+    if (shares !== undefined) await setCpuShares(group, shares)
   }
 
   async #known(): Promise<CgroupDriver> {
