@@ -154,10 +154,13 @@ describe('e2e / disks of three peers', function () {
     const [other = ''] = cluster.others(victim)
     await cluster.onSmallDisk(victim)
     const trouble = async (): Promise<string | undefined> => (await cluster.local.status(victim)).peers.find((peer) => peer.name === victim)?.trouble
+    // What happens while the reserve lasts is held in test/e2e/unattended/full-disk.long.test.ts.
+    await cluster.fillDisk(victim)
+    await cluster.inside(victim, 'sh', '-c', 'rm -rf /var/lib/shoal/log/reserve-*')
     const makeRoom = await cluster.fillDisk(victim)
     const startMs = performance.now()
     const full = `the disk under /var/lib/shoal on ${victim} is full, and its reserve is used up: nothing is written through it until there is room`
-    for (let i = 0; i < 90 && (await trouble()) !== full; i++) {
+    for (let i = 0; i < 40 && (await trouble()) !== full; i++) {
       // One at a time: how long several of this size take together depends on the machine.
       ok(await write(other, `big-${i}`, 900_000), refusal)
     }
