@@ -8,10 +8,9 @@ import { reserveNotMade } from './errors.ts'
 import { fullDisk, logSegmentBytes, spareInodes } from './limits.ts'
 import { reserveSegmentNames } from './log/segment-file.ts'
 
-/** What is free on a disk, as `df` says it. */
+/** What is free on a disk, as `df` says it. Infinite is what its file system does not count. */
 export interface Room {
   readonly bytes: number
-  /** Infinite on a file system that does not count them. */
   readonly inodes: number
 }
 
@@ -39,8 +38,8 @@ export class Reserve {
   }
 
   room(): Room {
-    const { bavail, bsize, files, ffree } = statfsSync(this.#directory)
-    return { bytes: bavail * bsize, inodes: files === 0 ? Infinity : ffree }
+    const { blocks, bavail, bsize, files, ffree } = statfsSync(this.#directory)
+    return { bytes: blocks === 0 ? Infinity : bavail * bsize, inodes: files === 0 ? Infinity : ffree }
   }
 
   /** Gives up one spare; the last one only if nothing can be written without it. */
