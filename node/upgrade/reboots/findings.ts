@@ -1,11 +1,15 @@
 // What `shoal doctor` says of turns to reboot that went wrong. Pure.
-import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import type { DoctorReport } from '../../base/control.ts'
 import { isOverdue } from './plan.ts'
 import type { Reboots } from './records.ts'
 
+interface Member {
+  readonly peer: string
+  readonly name: string
+}
+
 /** A machine that is not back stops all others; one whose turn failed only itself. */
-export function rebootFindings({ turn, past, notes }: Reboots, peers: readonly Pick<PeerRecord, 'peer' | 'name'>[], nowMs: number): DoctorReport['findings'] {
+export function rebootFindings({ turn, past, notes }: Reboots, peers: readonly Member[], nowMs: number): DoctorReport['findings'] {
   return peers.flatMap(({ peer, name }) => {
     const isMissed = turn?.peer === peer && isOverdue(turn, nowMs)
     const note = notes[name]
