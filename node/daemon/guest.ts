@@ -62,11 +62,7 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
     'GET /status': () => askStatus(peer, clock, statusOf({ store, peer, access, apiPort })),
     'POST /init': known,
     'POST /join': known,
-    'POST /volumes/move-off': async ({ body }) => {
-      const asked = await body()
-      if (fieldOf(asked, 'peer') !== undefined) throw guestOnly.make({ name, able: anyFullPeer(peer) })
-      return moveOffGuest(peer, fieldOf(asked, 'begins') === true)
-    },
+    'POST /volumes/move-off': async ({ body }) => moveOffGuest(peer, fieldOf(await body(), 'begins') === true),
     'POST /leave': async ({ body }) => {
       await leaveAsGuest({ peer, kubelet, clock }, fieldOf(await body(), 'force') === true)
       clock.after(farewellMs, farewell)

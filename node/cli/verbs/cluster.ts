@@ -139,7 +139,7 @@ export const leaveVerb: Verb = {
   flags: [['--force', 'without moving its volumes, and though it has images that are nowhere else'], ...targetFlags],
   examples: ['shoal leave'],
   run: async (context, _args, flags) => {
-    if (flags['force'] !== true) await moveVolumesOff(context, flags, { flag: '--force' })
+    if (flags['force'] !== true) await moveVolumesOff(context, flags)
     await askDaemon(context, flags, { method: 'POST', path: '/leave', body: { force: flags['force'] === true }, timeoutMs: leaveTimeoutMs })
     context.out('this peer has left the cluster')
     return 0
@@ -149,15 +149,9 @@ export const leaveVerb: Verb = {
 export const peerRemoveVerb: Verb = {
   usage: 'peer remove <name>',
   summary: 'remove a peer that is gone for good, and replace the keys that are on its disk',
-  flags: [
-    ['--force', 'though it is alive: its volumes move to other peers first; `shoal leave` there is the better way'],
-    ['--without-volumes', 'at once, and its volumes stay on its disk'],
-    ['--keep-keys', 'nobody else can get at its disk: the keys stay as they are'],
-    ...targetFlags,
-  ],
+  flags: [['--force', 'though it is alive; `shoal leave` there is the better way'], ['--keep-keys', 'nobody else can get at its disk: the keys stay as they are'], ...targetFlags],
   examples: ['shoal peer remove beta'],
   run: async (context, [name = ''], flags) => {
-    if (flags['force'] === true && flags['without-volumes'] !== true) await moveVolumesOff(context, flags, { peer: name, flag: '--without-volumes' })
     const query = new URLSearchParams({ ...(flags['force'] === true ? { force: 'true' } : {}), ...(flags['keep-keys'] === true ? { 'keep-keys': 'true' } : {}) })
     // A daemon of an earlier version answers nothing.
     const path = `/peers/${encodeURIComponent(name)}${query.size === 0 ? '' : `?${query}`}`

@@ -116,11 +116,10 @@ export function replacingRoutes(parts: ReplacingParts): ControlRoutes {
     'POST /volumes/cancel': async ({ body }) => ({ isCancelled: await cancel(parts.client, textsOf(await body())('claim')) }),
     'POST /volumes/discard': async ({ body }) => discard(parts.client, textsOf(await body())('volume')),
     'POST /volumes/move-off': async ({ body }) => {
-      const asked = await body()
-      const peer = textsOf(asked)('peer')
-      // A peer that was removed can ask nobody, and one that is told to remove itself refuses that.
-      if (parts.peer.removed() || peer === parts.name) return { moving: [], failed: [] } satisfies MovesReport
-      return moveOff(parts, peer || parts.name, fieldOf(asked, 'begins') === true)
+      const begins = fieldOf(await body(), 'begins') === true
+      // A peer that was removed can ask nobody.
+      if (parts.peer.removed()) return { moving: [], failed: [] } satisfies MovesReport
+      return moveOff(parts, parts.name, begins)
     },
   }
 }

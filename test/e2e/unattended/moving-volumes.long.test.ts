@@ -130,7 +130,7 @@ describe('e2e / unattended / volumes that move and come back', function () {
     await copyAfter('kept', Date.now())
     equal(written(), last, 'nothing runs there')
     equal((await cluster.get<PersistentVolume>('pv', old)).status?.phase, 'Released')
-    await shoal('peer', 'remove', 'peer-3', '--force', '--without-volumes', '--keep-keys')
+    await shoal('peer', 'remove', 'peer-3', '--force', '--keep-keys')
     await eventually('it has heard of that', async () => (await cluster.shoal('status', '--data-dir', cluster.dataDirectory('peer-3'))).stdout.includes('removed'), patienceMs)
     await shoalOn('peer-3', 'leave')
     await eventually('a fresh daemon', async () => (await cluster.local.daemonState('peer-3').catch(() => undefined))?.state === 'fresh', patienceMs)

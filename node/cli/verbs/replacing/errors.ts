@@ -13,8 +13,8 @@ export const volumeNotReplaced = defineError<{ reasons: readonly string[] }>({
   remedy: 'The claims that are named have the volumes that they had. Remove the cause, and run the command again.',
 })
 
-export const volumesStay = defineError<{ reasons: readonly string[]; flag: string }>({
+export const volumesStay = defineError<{ reasons: readonly string[] }>({
   code: 'SHOAL_VOLUMES_STAY',
-  message: ({ reasons, flag }) => `the peer stays in the cluster, for some of its volumes have not moved; with ${flag} it goes without them:\n${reasons.join('\n')}`,
+  message: ({ reasons }) => `the peer stays in the cluster, for some of its volumes have not moved; with --force it goes without them:\n${reasons.join('\n')}`,
   remedy: 'Remove the cause, and run the command again. Volumes that a peer takes with it are out of reach of all Pods.',
 })

@@ -62,10 +62,10 @@ export async function replaceVolumes(context: CliContext, flags: Flags, wishes: 
   if (reasons.length > 0) throw volumeNotReplaced.make({ reasons })
 }
 
-/** Moves the volumes off a peer, by default the one that is asked. Throws volumesStay, which names `flag` as the way to do without. */
-export async function moveVolumesOff(context: CliContext, flags: Flags, { peer, flag }: { readonly peer?: string; readonly flag: string }): Promise<void> {
+/** Moves the volumes off the peer that is asked. Throws volumesStay. */
+export async function moveVolumesOff(context: CliContext, flags: Flags): Promise<void> {
   const say = news(context)
-  const ask = (begins: boolean): Promise<MovesReport> => askDaemon<MovesReport>(context, flags, { method: 'POST', path: '/volumes/move-off', body: { peer, begins } })
+  const ask = (begins: boolean): Promise<MovesReport> => askDaemon<MovesReport>(context, flags, { method: 'POST', path: '/volumes/move-off', body: { begins } })
   const first = await ask(true).catch((error: unknown) => {
     if (isOfOlderDaemon(error)) return undefined
     throw error
@@ -77,7 +77,7 @@ export async function moveVolumesOff(context: CliContext, flags: Flags, { peer, 
     say(moving)
     return moving.length > 0 ? undefined : failed
   }, patiently) ?? []
-  if (reasons.length > 0) throw volumesStay.make({ reasons, flag })
+  if (reasons.length > 0) throw volumesStay.make({ reasons })
 }
 
 /** It moves nothing, and refuses to leave with volumes. */
