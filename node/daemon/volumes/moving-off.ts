@@ -11,7 +11,7 @@ import { copiesLevel } from '../../objects/volumes/copies/settings.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { progressOf } from '../../objects/volumes/replacing/progress.ts'
 import type { MovesReport } from '../../objects/volumes/replacing/reports.ts'
-import { current, requestOf, requestPatch } from '../../objects/volumes/replacing/request.ts'
+import { current, isReplaceable, requestOf, requestPatch } from '../../objects/volumes/replacing/request.ts'
 import { isLastPeer } from '../../peer/joining/removal.ts'
 import { readPeers } from '../../peer/records.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
@@ -25,9 +25,9 @@ export interface MovingParts {
 /** The claims whose volumes Shoal has made on the peer, but for those that go with their Pod. */
 async function movableAt(client: Client, peer: string): Promise<readonly PersistentVolumeClaim[]> {
   const [claims, volumes] = await Promise.all([client.resource(claimType).list(), client.resource(volumeType).list()])
-  const here = new Set(volumes.items.filter((volume) => isOwnVolume(volume) && homeOf(volume) === peer).map(({ metadata }) => metadata.name))
-  const lasts = ({ metadata }: PersistentVolumeClaim): boolean => metadata.deletionTimestamp === undefined && controllerOf(metadata)?.kind !== 'Pod'
-  return claims.items.filter((claim) => here.has(claim.spec?.volumeName) && lasts(claim))
+  const here = volumes.items.filter((volume) => isOwnVolume(volume) && homeOf(volume) === peer)
+  const lasting = claims.items.filter(({ metadata }) => controllerOf(metadata)?.kind !== 'Pod')
+  return lasting.filter((claim) => here.some((volume) => isReplaceable(claim, volume)))
 }
 
 /** How far the moves are; with `begins` it asks for them first. Nothing moves off a peer that is gone, nor off the last one. */

@@ -3,6 +3,8 @@
 // Shoal's own: in Kubernetes a claim keeps its volume for ever.
 import { timestamp } from '../../../base/clock.ts'
 import { keyOf } from '../../../client/object-cache.ts'
+import { controllerOf } from '../../../objects/pods/owners.ts'
+import { namesItsNode } from '../../../objects/pods/pinned.ts'
 import { isUnreachable } from '../../../objects/pods/tolerations.ts'
 import { isOwnVolume } from '../../../objects/volumes/classes.ts'
 import { copiesOf, isToBeFilled } from '../../../objects/volumes/copies/copies.ts'
@@ -15,7 +17,7 @@ import { current, type Request, requestOf } from '../../../objects/volumes/repla
 import { goneHome } from '../loss.ts'
 import { planMove } from './move.ts'
 import { noChoice, planRecovery } from './recovery.ts'
-import { failing, successorOf } from './steps.ts'
+import { failing, mayRun, successorOf } from './steps.ts'
 import type { Attempt, ReplacingPlan, ReplacingView } from './types.ts'
 
 /** The next write for the claim's request; undefined if it has none. */
@@ -61,7 +63,7 @@ function holdersFor({ volume }: ReplacingView, choice: Choice | undefined): read
 
 /** What ends an attempt, at whichever step it is. */
 function obstacleOf(attempt: Attempt): string | undefined {
-  const { claim, volume, nodes, request, progress } = attempt
+  const { claim, volume, nodes, users, request, progress } = attempt
   const { from, place, noPlace } = progress
   const isGone = goneHome(volume, nodes) !== undefined
   const node = (name: string) => nodes.find(({ metadata }) => metadata.name === name)
@@ -72,6 +74,9 @@ function obstacleOf(attempt: Attempt): string | undefined {
   if (successorOf(attempt)?.metadata.deletionTimestamp !== undefined) return 'the new volume was deleted.'
   if (request.because === 'peer-loss' && !isGone) return `${from} is back.`
   if (request.because === 'drain' && node(from)?.spec?.unschedulable !== true) return 'the drain has ended.'
+  // It would be made anew on the old peer as often as it is ended, and never find its volume on another.
+  const pinned = users.find((pod) => mayRun(pod) && namesItsNode(pod) && controllerOf(pod.metadata) !== undefined)
+  if (pinned !== undefined) return `the template of its Pod ${pinned.metadata.name} names a peer. Take nodeName out of it, or scale it to zero.`
   if (noPlace !== '') return `no peer can take it and its Pods: ${noPlace}`
   const target = node(place)
   return place !== '' && (target === undefined || isUnreachable(target)) ? `${place}, which was to get it, is gone.` : undefined

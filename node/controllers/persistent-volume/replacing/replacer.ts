@@ -14,8 +14,9 @@ import { abandonVolume } from '../../../objects/volumes/annotations.ts'
 import { claimKeysOf, lastingClaimKeysOf } from '../../../objects/volumes/claims.ts'
 import { isOwnVolume } from '../../../objects/volumes/classes.ts'
 import { copiesLevel, copySettingsOf } from '../../../objects/volumes/copies/settings.ts'
-import { classNameOf, isBound } from '../../../objects/volumes/matching.ts'
+import { classNameOf } from '../../../objects/volumes/matching.ts'
 import { discarding, moveFinalizer } from '../../../objects/volumes/replacing/annotations.ts'
+import { isReplaceable } from '../../../objects/volumes/replacing/request.ts'
 import { type ControllerDeps, settled } from '../../controller.ts'
 import { setFinalizers } from '../../finalizers.ts'
 import { takeoverPollMs } from '../../limits.ts'
@@ -104,9 +105,9 @@ export class Replacer {
   }
 
   #bound(claim: PersistentVolumeClaim | undefined): Sibling | undefined {
-    if (claim === undefined || !isBound(claim) || claim.metadata.deletionTimestamp !== undefined) return undefined
+    if (claim === undefined) return undefined
     const meant = this.#deps.meantFor(keyOf(claim)).filter(({ spec }) => spec?.claimRef?.uid === claim.metadata.uid)
-    const volume = meant.find(({ metadata }) => metadata.name === claim.spec?.volumeName)
+    const volume = meant.find((one) => isReplaceable(claim, one))
     return volume === undefined ? undefined : { claim, volume, meant }
   }
 

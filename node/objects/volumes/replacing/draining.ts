@@ -6,7 +6,7 @@ import { assignmentOf } from '../copies/assignment.ts'
 import { homeOf } from '../matching.ts'
 import { keepVolumes, replacedBy } from './annotations.ts'
 import { isResting, progressOf } from './progress.ts'
-import { requestOf } from './request.ts'
+import { isReplaceable, requestOf } from './request.ts'
 
 /** A claim of the Pod, with its volume. */
 export interface BoundClaim {
@@ -25,8 +25,9 @@ export type Draining =
 export function planDraining(node: Node, claims: readonly BoundClaim[], nowMs: number): Draining {
   const isDrained = node.spec?.unschedulable === true && node.metadata.annotations?.[keepVolumes] === undefined && !isUnreachable(node)
   const here = claims.filter(({ volume }) => homeOf(volume) === node.metadata.name)
+  const stays = ({ claim, volume }: BoundClaim): boolean => assignmentOf(volume)?.everyMs === undefined || !isReplaceable(claim, volume)
   // With one volume that stays the Pod could not run elsewhere.
-  if (!isDrained || here.some(({ volume }) => assignmentOf(volume)?.everyMs === undefined)) return { kind: 'evict', warnings: [] }
+  if (!isDrained || here.some(stays)) return { kind: 'evict', warnings: [] }
   const said = ({ claim }: BoundClaim): string => `claim ${claim.metadata.name}: ${progressOf(claim)?.message ?? 'beginning'}`
   const failed = here.filter(({ claim }) => requestOf(claim) === undefined && isResting(claim, nowMs))
   if (failed.length > 0) return { kind: 'evict', warnings: failed.map(said) }

@@ -1,6 +1,7 @@
 // The request for another volume, as it stands on a claim: command, dashboard and kubectl all write the same annotations, so the right
 // to change the claim is all that it takes. Pure.
-import type { PersistentVolumeClaim } from '../../generated/core-v1.ts'
+import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/core-v1.ts'
+import { isBound } from '../matching.ts'
 import { replaceBecause, replaceOn, replaceProgress, replaceVolume, replaceWith } from './annotations.ts'
 
 /** As `source`: the newest copy. */
@@ -33,6 +34,12 @@ export function requestOf({ metadata, spec }: PersistentVolumeClaim): Request | 
     peer: annotations[replaceOn],
     because: because === 'drain' || because === 'peer-loss' ? because : undefined,
   }
+}
+
+/** Whether the controller takes up a request for another volume in place of this one. Whoever waited for any other would wait for ever. */
+export function isReplaceable(claim: PersistentVolumeClaim, volume: PersistentVolume): boolean {
+  const isIts = claim.spec?.volumeName === volume.metadata.name && volume.spec?.claimRef?.uid === claim.metadata.uid
+  return isIts && isBound(claim) && claim.metadata.deletionTimestamp === undefined
 }
 
 /** The annotations that make a request. What an earlier one came to goes with them. */

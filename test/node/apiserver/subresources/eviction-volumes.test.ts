@@ -2,6 +2,8 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { type Client, createClient } from '../../../../node/client/client.ts'
 import { nodes, persistentVolumeClaims, persistentVolumes, pods } from '../../../../node/client/resource-types.ts'
+import { namesItsNode } from '../../../../node/objects/pods/pinned.ts'
+import { bindCompleted } from '../../../../node/objects/volumes/annotations.ts'
 import { assignmentAnnotation } from '../../../../node/objects/volumes/copies/assignment.ts'
 import { storedText } from '../../../../node/objects/volumes/copies/stored.ts'
 import { notAsking, requestOf } from '../../../../node/objects/volumes/replacing/request.ts'
@@ -22,8 +24,9 @@ describe('apiserver / subresources / eviction of Pods with volumes', () => {
     const anew = { name, uid: undefined, resourceVersion: undefined }
     const annotations = hasCopies ? { [assignmentAnnotation]: storedText({ key: '0123456789abcdef', everyMs: 10_000 }) } : {}
     await client.resource(nodes).create({ metadata: { name, annotations: ofNode }, spec: { unschedulable: isCordoned } })
-    await client.resource(persistentVolumes).create(makeVolume(name, { nodeAffinity: onNode(name), local: { path: '/v' } }, { ...anew, annotations }))
-    await client.resource(persistentVolumeClaims).create(makeClaim({ volumeName: name }, anew))
+    const claim = await client.resource(persistentVolumeClaims).create(makeClaim({ volumeName: name }, { ...anew, annotations: { [bindCompleted]: 'yes' } }))
+    const claimRef = { namespace: 'default', name, uid: claim.metadata.uid }
+    await client.resource(persistentVolumes).create(makeVolume(name, { claimRef, nodeAffinity: onNode(name), local: { path: '/v' } }, { ...anew, annotations }))
     await client.resource(pods).create({ ...makeUser(name, name), metadata: { name, namespace: 'default' } })
   }
   const evict = (name: string, deleteOptions = {}): Promise<unknown> => client.resource(pods).post(name, 'default', 'eviction', { metadata: { name }, deleteOptions })
@@ -58,6 +61,24 @@ describe('apiserver / subresources / eviction of Pods with volumes', () => {
     }
   })
 
+  it('waits for no move that nobody would begin: of a claim that is being deleted, or that names the volume of another', async () => {
+    for (const name of ['deleted', 'misbound']) await make(name)
+    await client.resource(persistentVolumeClaims).delete('deleted', 'default')
+    await client.resource(persistentVolumes).patch('misbound', undefined, { spec: { claimRef: { uid: 'another' } } })
+    for (const name of ['deleted', 'misbound']) {
+      await evict(name)
+      equal(await request(name), undefined, name)
+    }
+  })
+
+  it('a Pod that was made with its Node is told from one that was bound to it', async () => {
+    await make('pinned')
+    await client.resource(pods).create({ ...makeUser('pinned'), metadata: { name: 'scheduled', namespace: 'default' } })
+    await client.resource(pods).post('scheduled', 'default', 'binding', { metadata: { name: 'scheduled' }, target: { name: 'pinned' } })
+    const both = await Promise.all(['pinned', 'scheduled'].map((name) => client.resource(pods).get(name, 'default')))
+    deepEqual(both.map((pod) => [pod.spec?.nodeName, namesItsNode(pod)]), [['pinned', true], ['pinned', false]])
+  })
+
   it('a request that names another volume than the claim has is warned of', async () => {
     await make('typo')
     const { headers } = await fixture.http('PATCH', '/api/v1/namespaces/default/persistentvolumeclaims/typo', {
@@ -66,11 +87,14 @@ describe('apiserver / subresources / eviction of Pods with volumes', () => {
     match(String(headers['warning']), /replace-volume must name the volume that the claim has, typo/)
   })
 
-  it('a claim gets another volume only if it has asked for that, in a write that names the one before', async () => {
+  it('a claim gets another volume only if it has asked for that and the volume names it, in a write that names the one before', async () => {
     await make('bound')
     const other = { metadata: { annotations: { 'shoal.dev/previous-volume': 'bound' } }, spec: { volumeName: 'other' } }
     await rejects(patchClaim('bound', other), /spec is immutable/)
-    await patchClaim('bound', { metadata: { annotations: { 'shoal.dev/replace-volume': 'bound' } } })
+    const { metadata: { uid } } = await patchClaim('bound', { metadata: { annotations: { 'shoal.dev/replace-volume': 'bound' } } })
+    await client.resource(persistentVolumes).create(makeVolume('other', { nodeAffinity: onNode('bound'), local: { path: '/w' } }, { uid: undefined, resourceVersion: undefined }))
+    await rejects(patchClaim('bound', other), /there is no volume "other" that was made for this claim/)
+    await client.resource(persistentVolumes).patch('other', undefined, { spec: { claimRef: { namespace: 'default', name: 'bound', uid } } })
     await rejects(patchClaim('bound', { spec: other.spec }), /spec is immutable/)
     match((await patchClaim('bound', other)).spec?.volumeName ?? '', /other/)
   })

@@ -9,6 +9,7 @@ import { putJson } from '../../../../../node/peer/records.ts'
 import { featureLevelKey } from '../../../../../protocol/state/rows.ts'
 import { AgreedTable } from '../../../../support/agreed-table.ts'
 import { type Ran, TestCommand } from '../../../../support/command.ts'
+import { makeClaim } from '../../../../support/volume-fixtures.ts'
 import { type Workload, World } from '../../../controllers/persistent-volume/replacing/world.ts'
 
 const claim = 'default/data-db-0'
@@ -84,6 +85,16 @@ describe('cli / verbs / replacing', () => {
     isRemoved = true
     world.plane.api.breakAfter(0)
     deepEqual([(await command.ask('leave')).status, hasLeft], [0, true])
+  })
+
+  it('leave does not wait for a claim that only names a volume of the peer', async () => {
+    await begin()
+    const stray = makeClaim({ volumeName: 'released' }, { name: 'stray', uid: undefined, resourceVersion: undefined })
+    const { metadata: { annotations }, spec } = world.volume()
+    const claimRef = { namespace: 'default', name: 'stray', uid: 'earlier' }
+    world.plane.api.put('/api/v1/persistentvolumes', { metadata: { name: 'released', annotations }, spec: { ...spec, claimRef, persistentVolumeReclaimPolicy: 'Retain' } })
+    world.plane.api.put('/api/v1/namespaces/default/persistentvolumeclaims', stray)
+    deepEqual([(await shoal('leave')).status, hasLeft], [0, true])
   })
 
   it('leave stays if a volume cannot move, and goes once it has', async () => {

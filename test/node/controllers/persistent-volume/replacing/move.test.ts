@@ -103,6 +103,15 @@ describe('controllers / persistent volume / replacing / move', () => {
     assert.deepEqual(world.starts.map(({ node }) => node), ['a', 'b'])
   })
 
+  it('a Pod whose template names its peer is not stopped: it would be made anew there for ever', async () => {
+    world = await World.of(['b'])
+    const managedFields = [{ manager: 'controller', operation: 'Update', fieldsV1: { 'f:spec': { 'f:nodeName': {} } } }]
+    world.plane.api.change('/api/v1/namespaces/default/pods/db-0', (pod: Pod) => ({ ...pod, metadata: { ...pod.metadata, managedFields } }))
+    await world.ask('current')
+    assert.match((await world.settled())?.message ?? '', /The volume stays on a: the template of its Pod db-0 names a peer/)
+    assert.equal(world.starts.length, 1)
+  })
+
   it('a drain that ends takes its move back', async () => {
     world = await World.of(['b'])
     cordon(true)
