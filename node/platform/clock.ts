@@ -1,7 +1,8 @@
 // The real clock. The boot-time clock is Linux's CLOCK_MONOTONIC as Node reads it, which stands still while a machine
 // is suspended; /proc/uptime, which does not, corrects it whenever the two drift apart. To read that file takes an idle thread
 // longer than most of what it does, so it is read when the wall clock has moved by other than the time that passed, as it has after a
-// suspension, and now and then.
+// suspension, and now and then. The wall clock is looked at on every call: whoever saw it jump before the boot-time clock does would
+// take the suspension for a clock that was set, and count it twice.
 import { uptime } from 'node:os'
 import type { Clock } from '../base/clock.ts'
 
@@ -10,8 +11,7 @@ const longestTimerMs = 2 ** 31 - 1
 
 const readUptimeMs = (): number => uptime() * 1000
 
-/** How often the two clocks that cost nothing are compared, and how often /proc/uptime is read whatever they say. */
-const compareMs = 1_000
+/** How often /proc/uptime is read whatever the two clocks say that cost nothing. */
 const readMs = 30_000
 /** The wall clock is also corrected a little all the time. */
 const jumpMs = 50
@@ -19,23 +19,19 @@ const jumpMs = 50
 /** The machine's clocks and timers. */
 export function systemClock(): Clock {
   let offsetMs = readUptimeMs() - performance.now()
-  let comparedMs = performance.now()
-  let readAtMs = comparedMs
-  let wallOffsetMs = Date.now() - comparedMs
+  let readAtMs = performance.now()
+  let wallOffsetMs = Date.now() - readAtMs
   return {
     wallMs: () => Date.now(),
     bootMs: () => {
       const nowMs = performance.now()
-      if (nowMs - comparedMs > compareMs) {
-        comparedMs = nowMs
-        const before = wallOffsetMs
-        wallOffsetMs = Date.now() - nowMs
-        if (Math.abs(wallOffsetMs - before) < jumpMs && nowMs - readAtMs < readMs) return nowMs + offsetMs
-        readAtMs = nowMs
-        const measured = readUptimeMs() - nowMs
-        // /proc/uptime counts in steps of 10 ms: only a real sleep moves the offset.
-        if (measured > offsetMs + 100) offsetMs = measured
-      }
+      const before = wallOffsetMs
+      wallOffsetMs = Date.now() - nowMs
+      if (Math.abs(wallOffsetMs - before) < jumpMs && nowMs - readAtMs < readMs) return nowMs + offsetMs
+      readAtMs = nowMs
+      const measured = readUptimeMs() - performance.now()
+      // /proc/uptime counts in steps of 10 ms: only a real sleep moves the offset.
+      if (measured > offsetMs + 100) offsetMs = measured
       return nowMs + offsetMs
     },
     after: (delayMs, run) => {

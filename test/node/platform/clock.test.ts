@@ -23,20 +23,18 @@ describe('platform / clock', () => {
     }
   })
 
-  it('counts the time in which the machine was suspended, which the wall clock shows', async () => {
+  it('counts the time in which the machine was suspended, as soon as the wall clock shows it', () => {
     const clock = systemClock()
     const before = { bootMs: clock.bootMs(), uptime: os.uptime(), wallMs: Date.now() }
     const sinceMs = performance.now()
     const passedMs = (): number => performance.now() - sinceMs
-    await new Promise((resolve) => setTimeout(resolve, 1_100))
     const uptime = mock.method(os, 'uptime', () => before.uptime + 60 + passedMs() / 1000)
     syncBuiltinESMExports()
     try {
       ok(clock.bootMs() - before.bootMs < 10_000)
       equal(uptime.mock.callCount(), 0)
-      await new Promise((resolve) => setTimeout(resolve, 1_100))
       mock.method(Date, 'now', () => before.wallMs + 60_000 + passedMs())
-      ok(clock.bootMs() - before.bootMs > 60_000)
+      ok(clock.bootMs() - before.bootMs > 59_000)
     } finally {
       mock.restoreAll()
       syncBuiltinESMExports()
