@@ -5,7 +5,7 @@ import { timeLevel } from '../message/limits.ts'
 import type { Transaction } from '../message/transaction.ts'
 import { timeKey } from '../state/rows.ts'
 import { askMs, askUnknownMs, askWrongMs, jumpMs, patienceMs, readingLifeMs, setBackAgainMs, slowAnswerMs, togetherMs, wrongClocksMost } from './limits.ts'
-import { areTogether, judgeClocks } from './verdict.ts'
+import { areTogether, isSet, judgeClocks } from './verdict.ts'
 
 /** How things stand at a call. */
 export interface TimeView {
@@ -107,7 +107,8 @@ export class Timekeeper {
     const hasAgreedMore = view.agreedMs !== this.#agreedMs
     // The log is still being applied, and may also set the time back.
     const isAnother = this.#agreedMs === undefined || !areTogether(view.agreedMs, view.bootMs + this.#knownOffsetMs)
-    if (hasAgreedMore && isAnother && !this.isKnown) this.#knownOffsetMs = earliestNowMs(view) - view.bootMs
+    const isOpen = !this.isKnown || !isSet(this.nowMs(view))
+    if (hasAgreedMore && isAnother && isOpen) this.#knownOffsetMs = earliestNowMs(view) - view.bootMs
     this.#agreedMs = view.agreedMs
     if (!this.#decides(view)) {
       this.#stopDeciding()
@@ -132,6 +133,8 @@ export class Timekeeper {
 
   /** The leader's answer to what was asked at `askedMs`. */
   answered({ timeMs, isSure, wrong }: TimeAnswer, askedMs: BootMs, bootMs: BootMs): void {
+    // This machine was suspended or stopped meanwhile.
+    if (bootMs - askedMs > togetherMs) return this.unanswered()
     this.#wrong = wrong
     const offsetMs = timeMs - (askedMs + bootMs) / 2
     const isVague = bootMs - askedMs > slowAnswerMs && this.#offsetMs !== undefined && areTogether(offsetMs, this.#offsetMs)

@@ -29,7 +29,8 @@ export interface Verdict {
 /** Whether two clocks show the same time. */
 export const areTogether = (a: WallMs, b: WallMs): boolean => Math.abs(a - b) <= togetherMs
 
-const isSet = (clockMs: WallMs): boolean => clockMs >= earliestMs
+/** Whether a clock was ever set. */
+export const isSet = (clockMs: WallMs): boolean => clockMs >= earliestMs
 
 const nearest = (clocks: readonly WallMs[], toMs: WallMs): WallMs | undefined => clocks.toSorted((a, b) => Math.abs(a - toMs) - Math.abs(b - toMs))[0]
 

@@ -108,6 +108,22 @@ describe('protocol / time', () => {
     allAt(0, machines.run(1_000))
   })
 
+  it('is not taken from an answer that waited while the machine was suspended', () => {
+    const keeper = new Timekeeper('g')
+    const answer = { timeMs: beginMs, isSure: true, wrong: [] }
+    keeper.answered(answer, 0, 0)
+    keeper.answered(answer, 0, 8 * hour)
+    assert.equal(keeper.nowMs({ bootMs: 8 * hour, machineMs: 0 }), beginMs + 8 * hour)
+  })
+
+  it('is not set back to 1970 by a single machine that starts then, and has its last write only in the log', () => {
+    const keeper = new Timekeeper('a')
+    const view = { bootMs: 0, machineMs: 0, agreedMs: 0, leader: 'a', counted: ['a'] }
+    keeper.tick(view)
+    assert.equal(keeper.tick({ ...view, agreedMs: beginMs }), undefined)
+    assert.equal(keeper.nowMs(view), beginMs)
+  })
+
   it('is not moved by guests, however many', () => {
     const machines = new Machines('a', 'g1', 'g2', 'g3')
     machines.set({ g1: day, g2: day, g3: day })
