@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { timeLevel } from '../../../protocol/message/limits.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
+import { patienceMs } from '../../../protocol/time/limits.ts'
 import { isAhead } from '../../base/ahead.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -62,6 +63,8 @@ export class Rotation {
   #restsAtIndex: number | undefined
   /** When the authority's dates are looked at next. */
   #authorityLookMs = 0
+  /** Since when the authority has been due at each look. */
+  #dueSinceMs: number | undefined
 
   constructor(deps: RotationDeps, self: PeerId, cluster: string) {
     this.#deps = deps
@@ -81,12 +84,14 @@ export class Rotation {
     return this.#wish([])
   }
 
-  /** Has the keys replaced if the authority is not valid yet, or ends soon. */
+  /** Has the keys replaced if the authority is not valid yet, or ends soon. Not at once: NTP may be about to set a clock, and a rotation cannot be undone. */
   async #renewAuthority(): Promise<void> {
     const { store, keys, clock, logger } = this.#deps
     this.#authorityLookMs = clock.bootMs() + authorityLookMs
     const authority = keys.authorityCertificate()
-    if (authority === undefined || agreedLevel(store) < timeLevel || !isAuthorityDue(authority, clock.wallMs())) return
+    const isDue = authority !== undefined && agreedLevel(store) >= timeLevel && isAuthorityDue(authority, clock.wallMs())
+    this.#dueSinceMs = isDue ? this.#dueSinceMs ?? clock.bootMs() : undefined
+    if (this.#dueSinceMs === undefined || clock.bootMs() - this.#dueSinceMs < patienceMs) return
     try {
       await this.wish()
     } catch (error) {
@@ -115,7 +120,8 @@ export class Rotation {
   /** To be called on every beat: takes the step that is due, if it is this peer's. The leader goes first; others if it cannot open the keys. */
   async tick(leader: PeerId | undefined): Promise<void> {
     const { store, keys, clock, logger } = this.#deps
-    if (leader === this.#self && clock.bootMs() >= this.#authorityLookMs) await this.#renewAuthority()
+    if (leader !== this.#self) this.#dueSinceMs = undefined
+    else if (clock.bootMs() >= this.#authorityLookMs) await this.#renewAuthority()
     if (this.#busy || store.appliedIndex() === this.#restsAtIndex) return
     const record = this.record()
     const lost = store.range(lostPrefix).items.map(({ key }) => key)

@@ -1,8 +1,11 @@
 // Real peers whose machines' clocks are wrong: what time they go by, what their entries and certificates say, and how all comes right.
 import assert from 'node:assert/strict'
+import { silentLogger } from '../../../../node/base/logger.ts'
 import { createPrivateKeyPem, createTokenKey, isAuthorityDue } from '../../../../node/identity/ca.ts'
 import { createCsr, validity } from '../../../../node/identity/certificates.ts'
+import { Rotation } from '../../../../node/peer/keys/rotation.ts'
 import { putJson, readPeers } from '../../../../node/peer/records.ts'
+import { patienceMs } from '../../../../protocol/time/limits.ts'
 import { datedAuthority } from '../../../support/dated-authority.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { TestCluster, type TestPeer } from '../../../support/peers.ts'
@@ -62,18 +65,29 @@ describe('peer / time', function () {
     await eventually('equal states', () => new Set(holders().filter(({ name }) => name !== 'owl').map(({ store }) => store.hash())).size === 1)
   })
 
-  it('an authority that is not valid yet, or ends soon, is replaced', async () => {
+  it('an authority that is not valid yet, or ends soon, is replaced, but not for a clock that is wrong for a moment', async () => {
     assert.equal(isAuthorityDue(cluster.get('ant').peer.identity.authority, Date.now() + 200 * 365 * day), false)
     assert.equal(isAuthorityDue((await datedAuthority(Date.now() - 7 * 365 * day)).certificate, Date.now()), false)
     assert.equal(isAuthorityDue((await datedAuthority(Date.now() - 9 * 365 * day)).certificate, Date.now()), true)
     const single = new TestCluster()
     try {
-      const { peer } = await single.init('fox')
+      const { peer, store } = await single.init('fox')
       await single.leader()
       await peer.keys.replace(Date.now(), { authority: await datedAuthority(Date.now() + 100 * day), token: createTokenKey() })
-      await single.stop('fox')
-      const { keys } = (await single.start('fox')).peer
-      await eventually('another authority', () => !isAuthorityDue(keys.authorityCertificate() ?? '', Date.now()), 30_000)
+      const now = { bootMs: 0, wallMs: Date.now() }
+      const clock = { bootMs: () => now.bootMs, wallMs: () => now.wallMs, after: peer.time.clock.after.bind(peer.time.clock) }
+      const rotation = new Rotation({ store, clock, logger: silentLogger, keys: peer.keys, commit: peer.commit.bind(peer) }, peer.peerId, peer.identity.file.cluster)
+      const isWishedAfter = async (passedMs: number, aheadMs: number): Promise<boolean> => {
+        now.bootMs += passedMs
+        now.wallMs = Date.now() + aheadMs
+        await rotation.tick(peer.peerId)
+        return rotation.record() !== undefined
+      }
+      assert.equal(await isWishedAfter(0, 0), false, 'the clock may be about to be set')
+      assert.equal(await isWishedAfter(patienceMs, 200 * day), false, 'it was set')
+      assert.equal(await isWishedAfter(patienceMs, 0), false)
+      assert.equal(await isWishedAfter(patienceMs, 0), true)
+      await eventually('another authority', () => !isAuthorityDue(peer.keys.authorityCertificate() ?? '', Date.now()), 30_000)
     } finally {
       await single.end()
     }
