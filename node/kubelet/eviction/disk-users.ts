@@ -2,6 +2,7 @@
 // now and then while it has room, so that the one that grows can be told from one that is merely large.
 import { rm, stat } from 'node:fs/promises'
 import type { Clock } from '../../base/clock.ts'
+import { ClusterClock } from '../../base/cluster-clock.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { claimNewMs, claimSizesMs, endedRemovalTries } from '../limits.ts'
@@ -104,7 +105,8 @@ export class DiskUsers {
     for (const { path } of this.#deps.claimFolders()) {
       if (this.#before.bytes.has(path)) continue
       const bornMs = await stat(path).then(({ birthtimeMs }) => birthtimeMs, ifMissing(0))
-      if (Math.abs(this.#deps.clock.wallMs() - bornMs) < claimNewMs) for (const unit of units) this.#before[unit].set(path, 0)
+      const ageMs = ClusterClock.of(this.#deps.clock).machine.wallMs() - bornMs
+      if (Math.abs(ageMs) < claimNewMs) for (const unit of units) this.#before[unit].set(path, 0)
     }
   }
 }

@@ -12,6 +12,7 @@ import { pipeline } from 'node:stream/promises'
 import { TLSSocket } from 'node:tls'
 import type { PeerCertificate } from 'node:tls'
 import type { Clock } from '../../base/clock.ts'
+import { ClusterClock } from '../../base/cluster-clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { expositionType } from '../../base/exposition.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -140,7 +141,8 @@ export class KubeletServer {
 
   /** The parsed request of a caller who may make it. Rejects with kubeletRefused. */
   async #admit(request: IncomingMessage): Promise<KubeletRequest> {
-    const parsed = parseRequest(request.url ?? '/', this.#deps.clock.wallMs())
+    // Lines of logs are stamped by the machine's clock.
+    const parsed = parseRequest(request.url ?? '/', ClusterClock.of(this.#deps.clock).machine.wallMs())
     if (parsed === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: 'there is nothing at this path' })
     const { method = 'GET', headers: { authorization }, socket } = request
     const { subject, subjectaltname: alternativeNames } = certificateOf(request)

@@ -7,6 +7,7 @@ import type { AddressInfo, Server, Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { ClusterClock } from '../../../../node/base/cluster-clock.ts'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { kubeletCannotListen } from '../../../../node/kubelet/errors.ts'
 import { refusedDeed } from '../../../../node/identity/deeds.ts'
@@ -52,7 +53,7 @@ const access: Access = {
 }
 
 describe('kubelet / server', () => {
-  const clock = systemClock()
+  const clock = new ClusterClock(systemClock())
   const runtime = new FakeRuntime(clock)
   let certificates: TestCertificates
   let server: KubeletServer
@@ -213,6 +214,17 @@ describe('kubelet / server', () => {
     equal((await ask('/containerLogs/default/web/main')).length, '200 '.length + 300 * 10_001 - 1)
     process.off('warning', warn)
     deepEqual(warnings, [])
+  })
+  it("counts the last seconds of a log by the machine's clock, which has stamped it", async () => {
+    const line = (agoMs: number, words: string): string => `${new Date(Date.now() - agoMs).toISOString()} stdout F ${words}\n`
+    mkdirSync(join(logs, 'main'), { recursive: true })
+    writeFileSync(join(logs, 'main/0.log'), line(1_200_000, 'old') + line(0, 'new'))
+    clock.follow(Date.now() + 3_600_000 - clock.bootMs())
+    try {
+      equal(await ask('/containerLogs/default/web/main?sinceSeconds=600'), '200 new')
+    } finally {
+      clock.follow(undefined)
+    }
   })
   it('passes a stream through, both ways, and its ends', async () => {
     const answer = await new Promise<string>((resolve, reject) => {
