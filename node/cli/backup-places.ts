@@ -20,7 +20,9 @@ export async function placeFields(context: CliContext, target: string): Promise<
 /** Saves the bytes whole or not at all: in the file that `target` names, or under `name` in a folder or bucket. Answers where they are. */
 export async function saveAt(context: CliContext, target: string, name: string, bytes: AsyncIterable<Uint8Array>): Promise<string> {
   if (isBucket(target)) {
-    await (await openPlace(target, context.environment)).save(name, bytes)
+    const place = await openPlace(target, context.environment)
+    await place.save(name, bytes)
+    if (place.warning !== undefined) context.err(`Warning: ${place.warning}`)
     return `${name} in ${target}`
   }
   const path = resolve(target)

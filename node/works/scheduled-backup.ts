@@ -132,6 +132,7 @@ class ScheduledBackup implements Controller {
     if (lacking === undefined) logger.info('a backup was made', { to, name, sizeBytes })
     else logger.warn('a backup lacks volumes', { to, name, lacks })
     if (lacking !== undefined) this.#warn('BackupIncomplete', lacking)
+    if (place.warning !== undefined) this.#warn('BackupNotReadBack', place.warning)
     if (unthinned !== undefined) this.#warn('BackupsNotThinned', unthinned)
     return { savedMs, name, sizeBytes, volumes: head.volumes?.saved, lacking, unthinned }
   }

@@ -1,5 +1,5 @@
 // A bucket of any server that speaks S3 as a place for backups. It shows a file only when all of it has arrived; whether it has is not
-// taken from the server's word, but read back. The requests are in the folder s3.
+// taken from the server's word, but read back, if the keys allow that. The requests are in the folder s3.
 import type { Readable } from 'node:stream'
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import { failureCode } from '../../platform/failures.ts'
@@ -17,6 +17,7 @@ export class BucketPlace implements Place {
   readonly #partBytes: number
   readonly #patience: Patience | undefined
   #files: Promise<BucketFiles> | undefined
+  warning: string | undefined
 
   constructor(address: string, access: BucketAccess, sizeOfParts = partBytes, patience?: Patience) {
     this.address = address
@@ -28,12 +29,23 @@ export class BucketPlace implements Place {
   async save(name: string, content: AsyncIterable<Uint8Array>): Promise<number> {
     const key = this.#access.prefix + name
     const written = new Written()
-    await this.#doing(`save ${name}`, (files) => files.put(key, inParts(written.passing(content), this.#partBytes)))
-    const difference = await this.#doing(`read back ${name}`, async (files) => written.differenceTo(await files.get(key)))
+    const isConfirmed = await this.#doing(`save ${name}`, (files) => files.put(key, inParts(written.passing(content), this.#partBytes)))
+    const difference = await this.#doing(`read back ${name}`, (files) => this.#difference(files, key, written, isConfirmed))
     if (difference === undefined) return written.sizeBytes
     // Left there, it would pass for the newest backup.
     const stays = await this.remove(name).then(() => '', (error: unknown) => `; ${messageOf(error)}`)
     throw placeFailed.make({ address: this.address, doing: `save ${name}`, reason: difference + stays })
+  }
+
+  /** Careful people give out keys that may only add. Then a listing must do, or else the server's word, which has checked the digests. */
+  async #difference(files: BucketFiles, key: string, written: Written, isConfirmed: boolean): Promise<string | undefined> {
+    const content = await files.get(key).catch(ifDenied)
+    if (content !== undefined) return written.differenceTo(content)
+    this.warning = `the keys do not allow reading ${this.address}, so what was saved there was not read back`
+    const listing = await files.list(key, false).catch(ifDenied)
+    if (listing === undefined) return isConfirmed ? undefined : 'the server has not said that it has all of it, and the keys do not allow looking'
+    const listedBytes = listing.files.find(({ name }) => name === key)?.sizeBytes
+    return listedBytes === written.sizeBytes ? undefined : `${written.sizeBytes} bytes were written, and the bucket lists ${listedBytes ?? 'no such file'}`
   }
 
   open(name: string, range?: ByteRange): Promise<Readable> {
@@ -79,6 +91,11 @@ export class BucketPlace implements Place {
       throw placeFailed.make({ address: this.address, doing, reason: reasonOf(error) }, error)
     }
   }
+}
+
+function ifDenied(error: unknown): undefined {
+  if (placeRefused.is(error) && error.details.code === 'AccessDenied') return undefined
+  throw error
 }
 
 /** A clock that is far off fails before any request: at the server's certificate. */

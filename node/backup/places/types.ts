@@ -22,7 +22,9 @@ export const byName = (a: Kept, b: Kept): number => (a.name < b.name ? -1 : 1)
 export interface Place {
   /** As people name it. */
   readonly address: string
-  /** Saves a file whole or not at all, and reads it back; answers its size. What `content` throws is thrown again, and nothing was saved then. */
+  /** For people, once a file was saved that could not be read back. */
+  readonly warning?: string | undefined
+  /** Saves a file whole or not at all, and reads it back if it may; answers its size. What `content` throws is thrown again, and nothing was saved then. */
   save(name: string, content: AsyncIterable<Uint8Array>): Promise<number>
   /** The bytes of a file. */
   open(name: string, range?: ByteRange): Promise<Readable>

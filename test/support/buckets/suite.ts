@@ -1,5 +1,5 @@
 // What a bucket as a place must bear, by Amazon's documentation of S3. It runs against the stand-in, and against SeaweedFS.
-import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
+import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { hash, randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import { placeFailed } from '../../../node/backup/errors.ts'
@@ -76,6 +76,27 @@ export function bucketSuite(server: SuiteServer): void {
       deepEqual(await namesIn(place), [])
     }
   })
+
+  const denied = refusal(403, 'AccessDenied')
+  const lessers: readonly (readonly [string, (asked: Asked) => boolean, RegExp])[] = [
+    ['may not read', ({ method, url }) => method === 'GET' && url.search === '', /the bucket lists no such file/],
+    ['may only write', ({ method }) => method === 'GET', /has not said that it has all of it/],
+  ]
+  for (const [what, isDenied, words] of lessers) {
+    it(`saves with keys that ${what}, warns of that, and reports no upload that has not ended`, async () => {
+      const place = await open()
+      proxy.fault = async (asked, pass) => (isDenied(asked) ? denied : pass())
+      for (const content of ['short', long]) equal(await place.save('file', bytesOf(content)), content.length)
+      match(place.warning ?? '', /was not read back/)
+      for (const answer of [refusal(404, 'NoSuchUpload'), { status: 200, body: '<CompleteMultipartUploadResult/>' }]) {
+        proxy.fault = async (asked, pass) => {
+          if (isCompletion(asked)) return answer
+          return isDenied(asked) ? denied : pass()
+        }
+        await rejects(place.save('lost', bytesOf(long)), failsWith(words))
+      }
+    })
+  }
 
   it('sends Content-MD5 with every body, as buckets with Object Lock demand', async () => {
     const place = await open()

@@ -19,16 +19,16 @@ export class BucketFiles {
     this.#client = new BucketClient(access, patience)
   }
 
-  /** Sends a file, in one request if it has one part. Only reading it tells that it is there. */
-  async put(key: string, parts: AsyncGenerator<Uint8Array, undefined>): Promise<void> {
+  /** Sends a file, in one request if it has one part. Answers whether the server has said that it is there; only reading it tells. */
+  async put(key: string, parts: AsyncGenerator<Uint8Array, undefined>): Promise<boolean> {
     const first = (await parts.next()).value ?? new Uint8Array()
     const second = (await parts.next()).value
-    if (second === undefined) await this.#client.send({ method: 'PUT', key, body: first })
-    else await this.#putParts(key, [first, second], parts)
+    if (second !== undefined) return this.#putParts(key, [first, second], parts)
+    return await this.#client.send({ method: 'PUT', key, body: first }) !== ''
   }
 
   /** The bucket shows nothing of the parts before the end. */
-  async #putParts(key: string, first: readonly Uint8Array[], rest: AsyncIterable<Uint8Array>): Promise<void> {
+  async #putParts(key: string, first: readonly Uint8Array[], rest: AsyncIterable<Uint8Array>): Promise<boolean> {
     const begun = await this.#client.ask({ method: 'POST', key, query: { uploads: '' } }, 'InitiateMultipartUploadResult')
     const uploadId = textIn(begun, 'UploadId')
     const tags: string[] = []
@@ -39,7 +39,7 @@ export class BucketFiles {
     try {
       for (const part of first) await putPart(part)
       for await (const part of rest) await putPart(part)
-      await this.#complete(key, uploadId, tags)
+      return await this.#complete(key, uploadId, tags)
     } catch (error) {
       // What cannot be taken back now shows nowhere, and buckets are set up to forget it.
       await this.#client.send({ method: 'DELETE', key, query: { uploadId } }).catch(() => undefined)
@@ -47,12 +47,14 @@ export class BucketFiles {
     }
   }
 
-  async #complete(key: string, uploadId: string, tags: readonly string[]): Promise<void> {
+  async #complete(key: string, uploadId: string, tags: readonly string[]): Promise<boolean> {
     try {
-      await this.#client.ask({ method: 'POST', key, query: { uploadId }, body: Buffer.from(completion(tags)) }, 'CompleteMultipartUploadResult')
+      const result = await this.#client.ask({ method: 'POST', key, query: { uploadId }, body: Buffer.from(completion(tags)) }, 'CompleteMultipartUploadResult')
+      return textIn(result, 'ETag') !== ''
     } catch (error) {
       // So says the second attempt if the first one went well and its answer was lost.
       if (!placeRefused.is(error) || error.details.code !== 'NoSuchUpload') throw error
+      return false
     }
   }
 
