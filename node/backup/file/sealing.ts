@@ -30,12 +30,12 @@ export function keyOf({ salt, cost }: Seal, passphrase: string): Promise<Buffer>
 
 /**
  * The passphrase, and what releases that knew no byte order mark read from a file with it: the mark as a first character, or UTF-16 as
- * if it were UTF-8. Backups were sealed with those.
+ * if it were UTF-8. Backups were sealed with those. A schedule seals without the spaces around it.
  */
 export function readingsOf(passphrase: string): readonly string[] {
   const marked = `\uFEFF${passphrase}`
   const inUtf16 = ['\r\n', '\n', ''].flatMap((end) => [Buffer.from(marked + end, 'utf16le'), Buffer.from(marked + end, 'utf16le').swap16()])
-  return [...new Set([passphrase, marked, ...inUtf16.map((bytes) => bytes.toString().split('\n')[0] ?? '')])]
+  return [...new Set([passphrase, passphrase.trim(), marked, ...inUtf16.map((bytes) => bytes.toString().split('\n')[0] ?? '')])]
 }
 
 /** Eleven bytes count, and the twelfth marks the last frame. */

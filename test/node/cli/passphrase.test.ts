@@ -4,6 +4,7 @@ import { Readable } from 'node:stream'
 import { readBackup } from '../../../node/backup/file/reader.ts'
 import { readingsOf } from '../../../node/backup/file/sealing.ts'
 import { writeBackup } from '../../../node/backup/file/writer.ts'
+import { fieldsIn } from '../../../node/backup/state/scheduled.ts'
 import { passphraseIn } from '../../../node/cli/passphrase.ts'
 
 const words = 'correct hörse battery '
@@ -24,6 +25,12 @@ describe('cli / passphrase', () => {
     for (const file of [Buffer.from(words, 'latin1'), Buffer.from('correct horse', 'utf16le')]) {
       deepEqual(passphraseIn(file), { passphrase: formerReading(file), isText: false })
     }
+  })
+
+  it('opens what a schedule has sealed, whose Secret is read without the space at its end', async () => {
+    const about = { cluster: 'c-1', revision: 7, objects: 0, made: '2026-01-02T03:04:05Z', newest: '2026-01-02T03:04:04Z' }
+    const { passphrase = '' } = fieldsIn({ data: { passphrase: Buffer.from(words).toString('base64') } })
+    equal((await readBackup(Readable.from(writeBackup(about, [], { passphrase })), words)).head.cluster, 'c-1')
   })
 
   it('opens what was sealed with the mark', async () => {
