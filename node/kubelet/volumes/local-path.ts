@@ -31,7 +31,7 @@ export function localPathKind({ folders, contents, recorder }: VolumeKindDeps): 
       if (contents.isReplacing(own.metadata.name ?? '')) throw volumeFailed.make({ volume: volume.name, reason: 'its content is being restored from an archive' })
       if (isToBeCopied(own)) throw volumeFailed.make({ volume: volume.name, reason: `its content is still being copied from ${own.metadata.annotations?.[copyOf]}` })
       const failed = failedTo(volume.name, 'make its folder')
-      const refusal = whyClosedTo(pod, own) ?? await takeBack(folders.volumesDirectory, own).catch(failed) ?? await whyLost(own, folder).catch(failed)
+      const refusal = whyClosedTo(pod, own) ?? await whyLost(own, folder).catch(failed) ?? await takeBack(folders.volumesDirectory, own).catch(failed)
       if (refusal !== undefined) throw volumeFailed.make({ volume: volume.name, reason: refusal })
       await makeFolder(folder).catch(failed)
       await ownership.give(pod, volume.name, folder)

@@ -48,7 +48,11 @@ export class FolderKeeper {
     this.#nodeName = nodeName
     this.#sizes = new FolderSizes(deps.clock, volumesDirectory)
     const sizeOf = (volume: string): number | undefined => folderReportOf(this.#node())?.sizes.get(volume)
-    this.#kept = new KeptFolders({ ...deps, volume: (name) => deps.volumes.get(name), sizeOf }, volumesDirectory)
+    const volume = (name: string): PersistentVolume | undefined => {
+      const found = deps.volumes.get(name)
+      return found !== undefined && homeOf(found) === nodeName ? found : undefined
+    }
+    this.#kept = new KeptFolders({ ...deps, volume, sizeOf }, volumesDirectory)
     const repeated = (part: string, run: () => Promise<void>): CoalescedRun => new CoalescedRun({
       clock: deps.clock,
       run: () => this.#load().then(run),

@@ -11,7 +11,7 @@ import { type DiskRoom, isShort } from './plan.ts'
 export interface KeptFoldersDeps {
   readonly clock: Pick<Clock, 'wallMs'>
   readonly logger: Logger
-  /** The volume of this name, as far as this peer knows. */
+  /** The volume of this name, if it lies on this peer. */
   readonly volume: (name: string) => PersistentVolume | undefined
   /** Whether a Pod has the folder of this volume now. */
   readonly isUsed: (volume: string) => boolean
@@ -109,9 +109,10 @@ export class KeptFolders {
     return this.#notes.size < before
   }
 
-  #isBack({ volume, uid }: Note): boolean {
+  /** Its uid says nothing: a restore brings a volume back under the one that it had. */
+  #isBack({ volume }: Note): boolean {
     const now = this.#deps.volume(volume)
-    return now !== undefined && now.metadata.uid !== uid && now.metadata.deletionTimestamp === undefined
+    return now !== undefined && now.metadata.deletionTimestamp === undefined
   }
 
   /** One folder that cannot be removed keeps no other from going. */

@@ -79,6 +79,8 @@ describe('kubelet / volumes / claimed', () => {
     const copy = { id: 'abcdef01', round: 1, at: '2026-01-01T00:00:00Z', bytes: 5, holder: 'n2', repository: '0123456789abcdef-1' }
     const lost = { ...made(), metadata: { name: 'pv', annotations: { ...ours, ...fillingFrom([copy]), 'shoal.dev/copied-at': copy.at } } }
     await rejects(place(bound(), lost), /its folder .* is gone\. To go on from the copy of 2026-01-01T00:00:00Z: shoal volume recover default\/data/)
+    const undeleted = { ...lost, metadata: { name: 'pv', annotations: { ...lost.metadata.annotations, 'shoal.dev/undeleted': 'true' } } }
+    await rejects(place(bound(), undeleted), /shoal volume recover/)
     equal(existsSync(join(folder, 'volumes', 'pv')), false)
   })
 

@@ -151,6 +151,14 @@ describe('kubelet / volumes / kept / folder keeper', () => {
     await lookUntil('only one is listed', () => listed().join() === 'used')
   })
 
+  it('keeps the folder of a volume that a restore has brought back under its uid, and not of one of its name on another peer', async () => {
+    for (const name of ['restored', 'elsewhere']) await deleted(name)
+    volumes.set('restored', volumeNamed('restored'))
+    volumes.set('elsewhere', { ...volumeNamed('elsewhere', { uid: 'new' }), spec: { nodeAffinity: onNode('n2') } })
+    for (let i = 0; i < 2; i++) await keeper.makeRoom(folder)
+    deepEqual(there('restored', 'elsewhere'), [true, false])
+  })
+
   it('gives no Pod a folder whose removal has begun, and a later daemon finishes that', async () => {
     await deleted('a')
     await keeper.stop()
