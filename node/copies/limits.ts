@@ -49,8 +49,6 @@ export const holderPatienceMs = 30 * minuteMs
 export const holderPatienceTries = 3
 /** It is not chosen again for so long. */
 export const avoidedMs = dayMs
-/** A repository that gets no more copies is removed after this time. */
-export const keptUnusedMs = 3 * dayMs
 /** A volume that was moved, or has come back, keeps the copies from before for so long. */
 export const keptSourcesMs = 7 * dayMs
 /** So often holders are asked what they have, to remove what nobody needs. */

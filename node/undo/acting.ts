@@ -12,8 +12,9 @@ import { kindOf, withOwners } from '../objects/returning/as-new.ts'
 import { releasePatch } from '../objects/returning/volumes.ts'
 import { setAside } from '../objects/volumes/replacing/annotations.ts'
 import { asking } from '../objects/volumes/replacing/request.ts'
+import { placeholderFor, restoringFrom } from '../objects/volumes/restoring.ts'
 import { fieldOf } from '../base/control.ts'
-import type { KeptData } from './claim-data.ts'
+import { type CopiedData, type KeptData, typed } from './claim-data.ts'
 import { kindServedMs, kindServedPollMs } from './limits.ts'
 import { shownComeback, shownFields, shownStep } from './showing.ts'
 import type { Comeback, UndoPlan } from './undo-plan.ts'
@@ -58,13 +59,14 @@ class Acting {
     const { data, successor } = comeback
     const step = successor === undefined ? await this.#createObject(comeback) : shownComeback(comeback)
     if (data === undefined || step.error !== undefined) return step
-    const error = await this.#told(() => this.#giveData(comeback, data))
-    return error === undefined ? step : shownStep(step.verb, comeback.object, { error })
+    const claimUid = successor === undefined ? this.#uids.get(comeback.uid) : stringIn(successor, 'metadata', 'uid')
+    const { object } = comeback
+    const error = await this.#told(() => (data.kind === 'kept' ? this.#giveData(object, claimUid, data) : this.#giveCopy(object, claimUid, data)))
+    return error === undefined ? step : shownStep(step.verb, object, { error })
   }
 
   /** The volume comes after its claim and names its uid, so there is no moment in which another claim could take it. */
-  async #giveData({ object, uid, successor }: Comeback, { volume, waiting }: KeptData): Promise<void> {
-    const claimUid = successor === undefined ? this.#uids.get(uid) : stringIn(successor, 'metadata', 'uid')
+  async #giveData(object: JsonObject, claimUid: string | undefined, { volume, waiting }: KeptData): Promise<void> {
     const name = stringIn(volume, 'metadata', 'name')
     const present = stringIn(object, 'spec', 'volumeName')
     const isReplacing = present !== '' && present !== name
@@ -74,6 +76,15 @@ class Acting {
     const marked = (annotations: JsonObject): JsonObject => withFields(annotations, { [setAside]: since })
     await this.#post(mapField(claimed, 'metadata', (metadata) => mapField(metadata, 'annotations', marked)), [])
     if (isReplacing) await this.#patch(object, { uid: claimUid, annotations: asking({ volume: present, source: name }) })
+  }
+
+  /** The claim names its placeholder first: one that no claim waits for is tidied away. */
+  async #giveCopy(object: JsonObject, claimUid: string | undefined, { copies }: CopiedData): Promise<void> {
+    const claim = mapField(object, 'metadata', (metadata) => withFields(metadata, { uid: claimUid }))
+    const attempt = String(Math.floor(this.#deps.clock.wallMs() / 1000))
+    const { metadata, spec } = placeholderFor(typed(claim), copies, attempt, 'Delete')
+    await this.#patch(object, { uid: claimUid, annotations: { [restoringFrom]: metadata.name } })
+    await this.#post(JSON.parse(JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolume', metadata, spec })), [])
   }
 
   /** Gives a claim that has come back the owners that it had, as far as they are there. Answers why that failed. */

@@ -1,15 +1,19 @@
 // Whether the data of a claim that was deleted can come back, and as which volume. Its peer keeps the folder of a deleted volume, and a
-// volume that is made again under the same name has it again. Pure.
+// volume that is made again under the same name has it again. Where that is gone, a new volume is filled from the newest copy. Pure.
 import { mapField, stringIn, withFields } from '../objects/access.ts'
-import type { Node, PersistentVolume } from '../objects/generated/core-v1.ts'
+import type { Node, PersistentVolume, Secret } from '../objects/generated/core-v1.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { isUnreachable } from '../objects/pods/tolerations.ts'
 import { asNew } from '../objects/returning/as-new.ts'
 import { released } from '../objects/returning/volumes.ts'
 import { folderFinalizer, volumeProtection } from '../objects/volumes/annotations.ts'
 import { isOwnVolume } from '../objects/volumes/classes.ts'
-import { folderReportOf, keptOn, undeletedAnnotation } from '../objects/volumes/deleted.ts'
+import { type Copy, copiesOf, newestCopy } from '../objects/volumes/copies/copies.ts'
+import { stateOfUnused } from '../objects/volumes/copies/expiry.ts'
+import { keyOfRepository, keySecretName, placeSecretOf } from '../objects/volumes/copies/names.ts'
+import { folderReportOf, keptOn, notKeptAnnotation, undeletedAnnotation } from '../objects/volumes/deleted.ts'
 import { homeOf } from '../objects/volumes/matching.ts'
+import { instantOf } from '../objects/volumes/replacing/choices.ts'
 
 /** What is known of volumes and their peers. */
 export interface VolumeWorld {
@@ -17,6 +21,9 @@ export interface VolumeWorld {
   /** A volume as it was when it was deleted last. */
   readonly deletedVolume: (name: string) => JsonObject | undefined
   readonly node: (name: string) => JsonObject | undefined
+  /** The Secret of a key of copies, or of a folder or bucket. */
+  readonly secret: (name: string) => JsonObject | undefined
+  readonly nowMs: number
 }
 
 /** Data that comes back. */
@@ -30,8 +37,18 @@ export interface KeptData {
   readonly note: string
 }
 
+/** Data that comes back from a copy. */
+export interface CopiedData {
+  readonly kind: 'copied'
+  /** All of one instant. */
+  readonly copies: readonly Copy[]
+  /** For people. */
+  readonly note: string
+}
+
 export type ClaimData =
   | KeptData
+  | CopiedData
   /** Its volume is about to be deleted; only then it is known whether the folder was kept. */
   | { readonly kind: 'going'; readonly volume: JsonObject }
   | { readonly kind: 'lost'; readonly note: string }
@@ -39,12 +56,29 @@ export type ClaimData =
   | { readonly kind: 'other' }
 
 /** The API has checked every stored object against its kind. */
-const typed = <T>(object: JsonObject): T => JSON.parse(JSON.stringify(object))
+export const typed = <T>(object: JsonObject): T => JSON.parse(JSON.stringify(object))
 
 function toCreate(volume: JsonObject, hasFolder: boolean): JsonObject {
   const marked = (annotations: JsonObject): JsonObject => withFields(annotations, { [undeletedAnnotation]: hasFolder ? 'true' : undefined })
   const guarded = (metadata: JsonObject): JsonObject => withFields(metadata, { finalizers: [volumeProtection, folderFinalizer] })
   return mapField(released(asNew(volume)), 'metadata', (metadata) => mapField(guarded(metadata), 'annotations', marked))
+}
+
+/** Whether a copy of a deleted volume is whole, and still there with its holder and its key. */
+function isLeft({ holder, repository, damage }: Copy, world: VolumeWorld): boolean {
+  const place = placeSecretOf(holder)
+  const isHeld = (place === undefined ? world.node(holder) : world.secret(place)) !== undefined
+  const key = world.secret(keySecretName(keyOfRepository(repository)))
+  return damage === undefined && isHeld && key !== undefined && stateOfUnused(typed<Secret>(key), world.nowMs) !== 'expired'
+}
+
+/** The data of a volume whose folder is gone; `why` says how. */
+function withoutFolder(volume: PersistentVolume, world: VolumeWorld, why: string): ClaimData {
+  const isWanted = volume.metadata.annotations?.[notKeptAnnotation] === undefined
+  const left = isWanted ? copiesOf(volume).filter((copy) => isLeft(copy, world)) : []
+  const [newest] = left
+  if (newest === undefined) return { kind: 'lost', note: `${why}: it begins empty` }
+  return { kind: 'copied', copies: left.filter((copy) => instantOf(copy) === instantOf(newest)), note: `${why}: it is filled from the copy of ${newest.at}` }
 }
 
 /** What becomes of the data of this claim, as it was before it was deleted. */
@@ -61,7 +95,8 @@ export function dataOf(claim: JsonObject, world: VolumeWorld): ClaimData {
   const found = world.node(peer)
   const node = found === undefined ? undefined : typed<Node>(found)
   const isAway = node !== undefined && isUnreachable(node)
-  const note = isAway ? `with its data, which is on ${peer}: its Pods wait until that is back` : `with its data, which ${peer} has kept`
+  const orCopy = newestCopy(volume) === undefined ? '' : ', or until `shoal volume recover` starts them from a copy'
+  const note = isAway ? `with its data, which is on ${peer}: its Pods wait until that is back${orCopy}` : `with its data, which ${peer} has kept`
   const report = folderReportOf(node)
   if (present !== undefined) {
     // One that waits for a claim of this name is not deleted.
@@ -73,5 +108,5 @@ export function dataOf(claim: JsonObject, world: VolumeWorld): ClaimData {
   }
   if (keptOn(node).some((one) => one.volume === name)) return { kind: 'kept', volume: toCreate(stored, true), waiting: undefined, note }
   const why = node === undefined ? `its data was on ${peer}, which has left the cluster` : `${peer} has not kept its data`
-  return { kind: 'lost', note: `${why}: it begins empty` }
+  return withoutFolder(volume, world, why)
 }

@@ -8,6 +8,7 @@ import { messageOf } from '../base/errors.ts'
 import type { Transport } from '../client/types.ts'
 import { mapField, objectsIn, stringIn, withFields } from '../objects/access.ts'
 import type { JsonObject } from '../objects/json.ts'
+import { copiesNamespace } from '../objects/volumes/copies/names.ts'
 import type { ResourceDefinition } from '../resources/types.ts'
 import type { JournalEntry } from '../store/journal/entry.ts'
 import type { Journal } from '../store/journal/journal.ts'
@@ -142,6 +143,8 @@ export class ChangeDesk {
       volume: (name) => this.#now(volumes + encodeURIComponent(name), kinds),
       deletedVolume: (name) => this.#past(deletedVolumes.get(volumes + encodeURIComponent(name)), kinds),
       node: (name) => this.#now(`/registry/core/nodes/${encodeURIComponent(name)}`, kinds),
+      secret: (name) => this.#now(`/registry/core/secrets/${copiesNamespace}/${encodeURIComponent(name)}`, kinds),
+      nowMs: this.#deps.clock.wallMs(),
     }
   }
 

@@ -1,6 +1,6 @@
 // What has to be done to take changes back: objects that were deleted return, changed ones get their fields back, and those that were made go.
 // What somebody else has changed since is a conflict and stays as it is, unless the caller says otherwise. Pure.
-import { has, isEqual, mapField, objectsIn, stringIn, withFields } from '../objects/access.ts'
+import { has, isEqual, mapField, objectIn, objectsIn, stringIn, withFields } from '../objects/access.ts'
 import { isObject, metadataOf } from '../objects/encoding.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
 import type { Shape } from '../objects/patch/shape.ts'
@@ -8,7 +8,8 @@ import { differences, takeBack, type FieldDifference } from '../objects/patch/ta
 import { kindOf } from '../objects/returning/as-new.ts'
 import { planReturn, inOrder, type Return, type ReturnPlan } from '../objects/returning/plan.ts'
 import { undeletedAnnotation } from '../objects/volumes/deleted.ts'
-import { type ClaimData, dataOf, type KeptData, type VolumeWorld } from './claim-data.ts'
+import { awaitedBy, restoringFrom, unnamedPlaceholder } from '../objects/volumes/restoring.ts'
+import { type ClaimData, type CopiedData, dataOf, type KeptData, typed, type VolumeWorld } from './claim-data.ts'
 
 /** One object that the changes touched, as it was before them, after them, and as it is. */
 export interface ObjectStates {
@@ -35,7 +36,7 @@ export interface Revision {
 
 /** An object that is created again; a claim with the data that was kept of it. */
 export interface Comeback extends Return {
-  readonly data?: KeptData
+  readonly data?: KeptData | CopiedData
   /** The claim's owners, which it gets when all objects are back. */
   readonly owners?: readonly JsonObject[]
   /** The claim that has its name now, and stays: it gets the data in place of its own. */
@@ -107,6 +108,13 @@ export interface UndoView extends VolumeWorld {
 const uidOf = (object: JsonObject): string => stringIn(object, 'metadata', 'uid')
 const isClaim = (object: JsonObject | undefined): object is JsonObject => object !== undefined && kindOf(object) === '/PersistentVolumeClaim'
 
+/** The claim gets no volume before it is told which copy that is to have. A snapshot that it once began with has no say any more. */
+function awaitingCopy(claim: JsonObject): JsonObject {
+  const annotations = withFields(objectIn(claim, 'metadata', 'annotations'), { [restoringFrom]: unnamedPlaceholder })
+  const waiting = mapField(claim, 'metadata', (metadata) => withFields(metadata, { annotations }))
+  return mapField(waiting, 'spec', (spec) => withFields(spec, { dataSource: undefined, dataSourceRef: undefined }))
+}
+
 /** Plans the return of objects, and gives claims their data. Volumes that are not gone yet are added to `going`. */
 function planComebacks(gone: readonly JsonObject[], world: VolumeWorld, going: JsonObject[]): Pick<UndoPlan, 'returns' | 'left'> {
   const data = new Map<string, ClaimData>(gone.filter(isClaim).map((claim) => [uidOf(claim), dataOf(claim, world)]))
@@ -123,6 +131,7 @@ function planComebacks(gone: readonly JsonObject[], world: VolumeWorld, going: J
   const withData = (one: Return): Comeback => {
     const own = data.get(one.uid)
     if (own?.kind === 'kept') return { ...one, data: own, note: own.note }
+    if (own?.kind === 'copied') return { ...one, object: awaitingCopy(one.object), data: own, note: own.note }
     if (own?.kind === 'going') return { ...one, note: 'what is kept of its data is known once its volume is gone' }
     return own?.kind === 'lost' ? { ...one, note: own.note } : one
   }
@@ -145,8 +154,13 @@ function followsItsClaim({ before, now }: ObjectStates): boolean {
 function remadeWithoutData({ before, now }: ObjectStates, world: VolumeWorld): (Comeback & { readonly successor: JsonObject }) | undefined {
   if (!isClaim(before) || now === undefined || isGoing(now) || isSameObject(before, now)) return undefined
   const data = dataOf(before, world)
-  if (data.kind !== 'kept') return undefined
   const present = stringIn(now, 'spec', 'volumeName')
+  if (data.kind === 'copied') {
+    const awaited = awaitedBy(typed(now))
+    const isBrokenOff = present === '' && awaited !== undefined && world.volume(awaited) === undefined
+    return isBrokenOff ? { object: now, uid: uidOf(before), data, successor: now, note: data.note } : undefined
+  }
+  if (data.kind !== 'kept') return undefined
   const isReplaced = present !== '' && present !== stringIn(before, 'spec', 'volumeName')
   const note = isReplaced ? `${data.note}; its Pods start anew, and its present volume ${present} is set aside` : data.note
   return { object: now, uid: uidOf(before), data, successor: now, note }
@@ -165,8 +179,8 @@ export function planUndo(states: readonly ObjectStates[], view: UndoView, isForc
     if (followsItsClaim(state)) continue
     const remade = remadeWithoutData(state, view)
     if (remade !== undefined) {
-      // One that asks for this very volume was made by an undo that broke off. Any other may be somebody else's.
-      const asksForIt = stringIn(before, 'spec', 'volumeName') === stringIn(now, 'spec', 'volumeName')
+      // One that asks for this very volume, or waits for a copy, was made by an undo that broke off. Any other may be somebody else's.
+      const asksForIt = remade.data?.kind === 'copied' || stringIn(before, 'spec', 'volumeName') === stringIn(now, 'spec', 'volumeName')
       if (asksForIt || isForced) refilled.push(remade)
       else conflicts.push({ object: remade.successor, why: 'it was made again without its data, which is still kept' })
     } else if (now !== undefined && isGoing(now)) {

@@ -10,6 +10,7 @@ import { assignmentAnnotation } from '../../objects/volumes/copies/assignment.ts
 import { type Copy, fillingFrom, isToBeFilled } from '../../objects/volumes/copies/copies.ts'
 import { recordAnnotation } from '../../objects/volumes/copies/record.ts'
 import { requestAnnotation, requestsOf } from '../../objects/volumes/copies/requests.ts'
+import { undeletedAnnotation } from '../../objects/volumes/deleted.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { awaitedBy, fillIfMissing, isPlaceholder, placeholderFor, restoringFrom } from '../../objects/volumes/restoring.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
@@ -25,6 +26,8 @@ export interface VolumeView {
   readonly volume: (name: string) => { readonly key: string; readonly before: JsonObject | undefined; readonly now: JsonObject | undefined }
   /** What was found of the data of the claim under this key. */
   readonly data?: ((key: string) => Data | undefined) | undefined
+  /** Whether this machine keeps the folder of this volume, which was deleted. */
+  readonly isKept?: ((node: string, volume: string) => boolean) | undefined
   /** Digits that tell this restore from earlier ones. */
   readonly attempt?: string | undefined
 }
@@ -63,6 +66,12 @@ function claimedBy(volume: JsonObject, claim: JsonObject): JsonObject {
   return mapField(volume, 'spec', (spec) => withFields(spec, { claimRef: { kind: 'PersistentVolumeClaim', apiVersion: 'v1', namespace, name, uid } }))
 }
 
+/** A deleted volume with the folder that its peer has kept. Its copies have gone on since the backup, so they begin anew. */
+function undeleted(before: JsonObject, view: VolumeView): JsonObject | undefined {
+  const isKept = view.isKept?.(homeOf(typed(before)) ?? '', stringIn(before, 'metadata', 'name')) === true
+  return isKept ? annotated(returned(forOtherCluster(before), view), { [undeletedAnnotation]: 'true' }) : undefined
+}
+
 /** A claim that is not there now. */
 export function planClaim(key: string, claim: JsonObject, view: VolumeView): Outcome {
   const name = stringIn(claim, 'spec', 'volumeName')
@@ -71,13 +80,15 @@ export function planClaim(key: string, claim: JsonObject, view: VolumeView): Out
   const { key: volumeKey, before, now } = view.volume(name)
   const lost = now === undefined && before !== undefined ? lostBy(before, view) : undefined
   const copy = data !== undefined && 'copy' in data ? data.copy : undefined
-  const volume = now ?? (lost === undefined && before !== undefined ? returned(before, view, copy) : undefined)
+  const kept = lost !== undefined && before !== undefined && data === undefined ? undeleted(before, view) : undefined
+  const volume = now ?? kept ?? (lost === undefined && before !== undefined ? returned(before, view, copy) : undefined)
   const { claim: emptied, isEmpty } = returnClaim(annotated(claim, { [restoringFrom]: undefined }), volume)
   if (!isEmpty && volume !== undefined) {
     // With the uid that it had, the claim is bound as it was.
     const puts = [{ key, object: claim }, { key: volumeKey, object: claimedBy(volume, claim) }]
-    if (now !== undefined || data === undefined) return { kind: 'make', puts }
     const home = homeOf(typed(volume))
+    if (kept !== undefined) return { kind: 'make', puts, note: `has its data as it was when it was deleted, which ${home} has kept` }
+    if (now !== undefined || data === undefined) return { kind: 'make', puts }
     if ('missing' in data) return { kind: 'make', puts, data: 'missing', note: `has only what ${home} has kept of it: ${data.missing}` }
     return { kind: 'make', puts, data: 'found', note: `is filled only if ${home} has not kept its data` }
   }
@@ -98,7 +109,7 @@ interface Filling {
 /** The claim waits with a placeholder. A snapshot that it once began with has no say any more. */
 function planFilled(key: string, claim: JsonObject, { copy, node, before }: Filling, view: VolumeView): Outcome {
   const policy = before === undefined ? undefined : stringIn(before, 'spec', 'persistentVolumeReclaimPolicy')
-  const placeholder = placeholderFor(typed<PersistentVolumeClaim>(claim), copy, view.attempt ?? '0', policy)
+  const placeholder = placeholderFor(typed<PersistentVolumeClaim>(claim), [copy], view.attempt ?? '0', policy)
   const name = placeholder.metadata.name ?? ''
   const waiting = mapField(annotated(claim, { [restoringFrom]: name, [selectedNode]: node }), 'spec', (spec) => withFields(spec, { dataSource: undefined, dataSourceRef: undefined }))
   const stamped = mapField(untyped(placeholder), 'metadata', (metadata) => withFields(metadata, { uid: `${metadataOf(claim).uid}-${view.attempt}`, creationTimestamp: metadataOf(claim).creationTimestamp }))

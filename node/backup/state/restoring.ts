@@ -22,6 +22,7 @@ import { decodeObject, metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { type LabelSelector, matchesLabels, parseLabelSelector } from '../../objects/selector.ts'
 import { unlessEmpty } from '../../objects/volumes/copies/stored.ts'
+import { keptOn } from '../../objects/volumes/deleted.ts'
 import { noAgreement } from '../../peer/errors.ts'
 import type { Peer } from '../../peer/peer.ts'
 import { allocationExhausted } from '../../resources/errors.ts'
@@ -31,7 +32,7 @@ import { badSelector, dataMissing, noKeysInside, restoreBrokeOff, secretsClosed 
 import { restoreAttempts, restoreCommitMs, restoreLinesMost, restorePace, restorePauseMs, restorePortion, restoreWriteBytes, restoreWritePace, restoreWrites } from './limits.ts'
 import { concealing, openSealed, revealing } from '../../peer/keys/secrets-at-rest.ts'
 import type { ListSnapshots } from './finding-data.ts'
-import { nodesPrefix, volumesPrefix } from './objects.ts'
+import { nodeNamed, nodesPrefix, volumesPrefix } from './objects.ts'
 import { disowned, giveOwnersBack, isOwnedClaim } from './owned-claims.ts'
 import type { PlaceFields } from './place-secrets.ts'
 import { isForData, RestoredData } from './restoring-data.ts'
@@ -300,6 +301,7 @@ class Restorer {
         return now === undefined ? (this.#returning.has(key) ? uid : undefined) : uidOf(now)
       },
       hasNode: (name) => this.#state.get(`${nodesPrefix}${encodeURIComponent(name)}`) !== undefined,
+      isKept: (node, volume) => keptOn(nodeNamed(this.#parts.store, node)).some((one) => one.volume === volume),
       volume: (name) => {
         const key = `${volumesPrefix}${encodeURIComponent(name)}`
         return { key, before: this.#volumes.get(key), now: this.#now(key) }

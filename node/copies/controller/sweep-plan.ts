@@ -1,18 +1,16 @@
 // Which repositories nobody needs any more, and which keys. A key's Secret remembers since when no volume has used it; its repositories go
 // some days after that, and the Secret last. Pure.
 import type { Node, PersistentVolume, Secret } from '../../objects/generated/core-v1.ts'
-import { timeMs } from '../../objects/times.ts'
 import { assignmentOf, receiversOf } from '../../objects/volumes/copies/assignment.ts'
 import { repositoriesOf, sourcesOf } from '../../objects/volumes/copies/copies.ts'
+import { stateOfUnused } from '../../objects/volumes/copies/expiry.ts'
 import { firstRoundOf, keyOfRepository, keyOfSecret, placeSecretOf } from '../../objects/volumes/copies/names.ts'
 import { recordOf } from '../../objects/volumes/copies/record.ts'
 import { isKeptForUndo } from '../../objects/volumes/deleted.ts'
-import { keptUnusedMs } from '../limits.ts'
 
-/** On a key's Secret: the volume and the cluster that it was made for, and since when nothing has used it. */
+/** On a key's Secret: the volume and the cluster that it was made for. */
 export const keyVolumeAnnotation = 'shoal.dev/volume'
 export const keyClusterAnnotation = 'shoal.dev/cluster'
-export const keyUnusedAnnotation = 'shoal.dev/unused-since'
 /** Finalizer of that Secret: without it no copy can be read, so it stays as long as there are any. */
 export const keyFinalizer = 'shoal.dev/volume-copies'
 
@@ -35,12 +33,9 @@ function isUsed(secret: Secret, { volumes, nodes }: SweepView): boolean {
   return volumes.some(uses) || isKeptForUndo(secret.metadata.annotations?.[keyVolumeAnnotation] ?? '', nodes)
 }
 
-/** `used`; or `unused`, which the Secret says or has yet to say; or `expired`, when it has said so for long enough. */
+/** Whether the key is used, and otherwise how far it is from being removed. */
 export function stateOfKey(secret: Secret, view: SweepView): 'used' | 'unmarked' | 'unused' | 'expired' {
-  if (isUsed(secret, view)) return 'used'
-  const unusedMs = view.nowMs - (timeMs(secret.metadata.annotations?.[keyUnusedAnnotation]) ?? Number.POSITIVE_INFINITY)
-  if (unusedMs < 0) return 'unmarked'
-  return unusedMs < keptUnusedMs ? 'unused' : 'expired'
+  return isUsed(secret, view) ? 'used' : stateOfUnused(secret, view.nowMs)
 }
 
 function getsCopies(volume: PersistentVolume, holder: string): boolean {

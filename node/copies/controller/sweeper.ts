@@ -8,10 +8,10 @@ import { secrets } from '../../client/resource-types.ts'
 import type { ControllerDeps } from '../../controllers/controller.ts'
 import type { Secret } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { keptUnusedMs, keyUnusedAnnotation } from '../../objects/volumes/copies/expiry.ts'
 import { keyOfRepository } from '../../objects/volumes/copies/names.ts'
 import type { Holders } from '../holding/holders.ts'
-import { keptUnusedMs } from '../limits.ts'
-import { type Holding, keyFinalizer, keyIn, keyUnusedAnnotation, stateOfKey, type SweepView, verdictOn } from './sweep-plan.ts'
+import { type Holding, keyFinalizer, keyIn, stateOfKey, type SweepView, verdictOn } from './sweep-plan.ts'
 
 export interface SweeperDeps extends Pick<ControllerDeps, 'client' | 'clock'> {
   readonly logger: Logger

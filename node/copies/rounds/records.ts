@@ -2,8 +2,9 @@
 import { timestamp } from '../../base/clock.ts'
 import { timeMs } from '../../objects/times.ts'
 import { type CopyAssignment, receiversOf } from '../../objects/volumes/copies/assignment.ts'
+import { keptUnusedMs } from '../../objects/volumes/copies/expiry.ts'
 import type { CopyFailure, CopyRecord, Repository, Snapshot } from '../../objects/volumes/copies/record.ts'
-import { keptDamaged, keptUnusedMs, reasonChars } from '../limits.ts'
+import { keptDamaged, reasonChars } from '../limits.ts'
 import type { RepositoryAddress } from '../repositories.ts'
 import { thinned } from './thinning.ts'
 

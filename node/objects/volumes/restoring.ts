@@ -1,5 +1,6 @@
-// A claim that comes back from a backup gets its volume as a new claim does, where its Pod can run, and that volume is filled from a copy.
-// Until then a placeholder says which copy. It is a PersistentVolume, since whoever may write a claim must not choose whose data it gets. Pure.
+// A claim that comes back from a backup, or by an undo after its folder is gone, gets its volume as a new claim does, where its Pod can run,
+// and that volume is filled from a copy. Until then a placeholder says which copy. It is a PersistentVolume, since whoever may write a
+// claim must not choose whose data it gets. Pure.
 import type { PersistentVolume, PersistentVolumeClaim } from '../generated/core-v1.ts'
 import { type Copy, fillingFrom, sourcesOf } from './copies/copies.ts'
 
@@ -9,6 +10,8 @@ export const restoringFrom = 'shoal.dev/restoring-from'
 export const fillIfMissing = 'shoal.dev/fill-if-missing'
 /** In front of the names of placeholders. */
 export const placeholderPrefix = 'restore-'
+/** What a claim that is created through the API waits for at first: its placeholder is named after a uid that it does not have yet. */
+export const unnamedPlaceholder = `${placeholderPrefix}pending`
 /** On a placeholder: the reclaim policy that the claim's volume had. */
 const formerPolicy = 'shoal.dev/former-reclaim-policy'
 /** No such driver runs, and no claim has this uid: so a placeholder is neither mounted nor bound. */
@@ -24,14 +27,14 @@ export const isPlaceholder = ({ spec }: PersistentVolume): boolean => spec?.csi?
 /** The name of the placeholder that the claim waits for. A claim that was made from another one's text has that one's, which does not count. */
 export function awaitedBy({ metadata }: PersistentVolumeClaim): string | undefined {
   const name = metadata.annotations?.[restoringFrom]
-  return name?.startsWith(`${placeholderPrefix}${metadata.uid}-`) === true ? name : undefined
+  return name === unnamedPlaceholder || name?.startsWith(`${placeholderPrefix}${metadata.uid}-`) === true ? name : undefined
 }
 
 /** The placeholder of a claim. `attempt` tells it, and the volume after it, from those of earlier restores. */
-export function placeholderFor(claim: PersistentVolumeClaim, copy: Copy, attempt: string, policy: string | undefined): PersistentVolume {
+export function placeholderFor(claim: PersistentVolumeClaim, copies: readonly Copy[], attempt: string, policy: string | undefined): PersistentVolume {
   const name = `${placeholderPrefix}${claim.metadata.uid}-${attempt}`
   return {
-    metadata: { name, annotations: { ...fillingFrom([copy]), ...(policy === undefined ? {} : { [formerPolicy]: policy }) } },
+    metadata: { name, annotations: { ...fillingFrom(copies), ...(policy === undefined ? {} : { [formerPolicy]: policy }) } },
     spec: {
       capacity: { storage: claim.spec?.resources?.requests?.['storage'] ?? '1' },
       accessModes: claim.spec?.accessModes,

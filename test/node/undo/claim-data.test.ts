@@ -9,13 +9,20 @@ import { silentLogger } from '../../../node/base/logger.ts'
 import { type Client, createClient } from '../../../node/client/client.ts'
 import { ifNotFound } from '../../../node/client/errors.ts'
 import { Informer } from '../../../node/client/informer.ts'
-import { namespaces, nodes, persistentVolumeClaims, persistentVolumes, statefulSets, storageClasses } from '../../../node/client/resource-types.ts'
+import { namespaces, nodes, persistentVolumeClaims, persistentVolumes, secrets, statefulSets, storageClasses } from '../../../node/client/resource-types.ts'
 import type { Transport } from '../../../node/client/types.ts'
 import { purgeOn } from '../../../node/daemon/volumes/purging.ts'
 import { Reclaimer } from '../../../node/kubelet/volumes/reclaimer.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../../node/objects/generated/core-v1.ts'
+import { assignmentAnnotation } from '../../../node/objects/volumes/copies/assignment.ts'
+import { isToBeFilled, sourcesOf } from '../../../node/objects/volumes/copies/copies.ts'
+import { keyUnusedAnnotation } from '../../../node/objects/volumes/copies/expiry.ts'
+import { bucketHolder, keySecretName } from '../../../node/objects/volumes/copies/names.ts'
+import { recordAnnotation } from '../../../node/objects/volumes/copies/record.ts'
+import { storedText } from '../../../node/objects/volumes/copies/stored.ts'
 import { folderReportOf, keptOn, purgeKeyOf } from '../../../node/objects/volumes/deleted.ts'
 import { requestOf } from '../../../node/objects/volumes/replacing/request.ts'
+import { revealing } from '../../../node/peer/keys/secrets-at-rest.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { resources } from '../../../node/resources/registry.ts'
 import { Journal } from '../../../node/store/journal/journal.ts'
@@ -24,6 +31,7 @@ import type { StoredValue } from '../../../node/store/types.ts'
 import { ChangeDesk } from '../../../node/undo/desk.ts'
 import type { Wish } from '../../../node/undo/selecting.ts'
 import { administrator, ApiFixture } from '../../support/api-fixture.ts'
+import { makeAssignment, makeRepository, makeSnapshot, testKey } from '../../support/copies/fixtures.ts'
 import { eventually } from '../../support/eventually.ts'
 import { startControllers } from '../../support/fixture-controllers.ts'
 import { makeClass, makeNode } from '../../support/volume-fixtures.ts'
@@ -96,8 +104,9 @@ describe('undo / claim data', function () {
     api = await ApiFixture.start()
     const journal = new Journal(silentLogger, { directory: join(api.directory, 'journal'), mostBytes: 1 << 24 })
     api.agreed.recorder = journal
+    const revealed = revealing(api.agreed.store, () => Buffer.alloc(32, 7))
     desk = new ChangeDesk({
-      name: 'one', journal, store: shownState(api.agreed.store, { touches: () => true, see: withLoss, hides: false }), resources, clock: systemClock(), fresh: () => Promise.resolve(), reveal: (row) => row,
+      name: 'one', journal, store: shownState(revealed, { touches: () => true, see: withLoss, hides: false }), resources, clock: systemClock(), fresh: () => Promise.resolve(), reveal: (row) => row,
       transport: (session) => meddle(api.server.transport({ ...administrator, extra: { [commandFact]: ['shoal undo'], [sessionFact]: [session] } })),
     })
     cluster = createClient(api.server.transport({ name: 'system:shoal', groups: ['system:masters'] }))
@@ -169,6 +178,56 @@ describe('undo / claim data', function () {
     await purgeOn(cluster, 'n1', keptOn(await cluster.resource(nodes).get('n1')).map(purgeKeyOf))
     deepEqual(claimSteps(await undo()), ['create data: n1 has not kept its data: it begins empty'])
     ok(await volumeOf('data') !== volume)
+  })
+
+  describe('whose folder is gone, and that had copies', () => {
+    const key = { name: keySecretName(testKey), namespace: 'kube-system' }
+    const fromCopy = 'n1 has not kept its data: it is filled from the copy of 2026-01-01T00:00:00Z'
+    const markKey = (since: string | null): Promise<unknown> =>
+      cluster.resource(secrets).patch(key.name, key.namespace, { metadata: { annotations: { [keyUnusedAnnotation]: since } } })
+    const sourcesOfClaim = async (): Promise<readonly string[]> => {
+      const volume = await cluster.resource(persistentVolumes).get(await volumeOf('data'))
+      return isToBeFilled(volume) ? sourcesOf(volume).map(({ holder, round }) => `${holder} ${round}`) : []
+    }
+
+    before(async () => {
+      for (const metadata of [key, { ...key, name: 'shoal-backup' }]) await cluster.resource(secrets).create({ metadata })
+    })
+    beforeEach(async () => {
+      await markKey(null)
+      const volume = await makeClaim()
+      const repositories = [makeRepository('left', [makeSnapshot(3)]), makeRepository(bucketHolder, [makeSnapshot(1), makeSnapshot(2)])]
+      const annotations = { [assignmentAnnotation]: storedText(makeAssignment()), [recordAnnotation]: storedText({ round: 3, repositories }) }
+      await cluster.resource(persistentVolumes).patch(volume, undefined, { metadata: { annotations } })
+      await deleteClaim()
+      await isGone(volume)
+      await purgeOn(cluster, 'n1', keptOn(await cluster.resource(nodes).get('n1')).map(purgeKeyOf))
+    })
+
+    it('gets a volume that is filled from the newest copy whose holder is there', async () => {
+      deepEqual(claimSteps(await undo()), [`create data: ${fromCopy}`])
+      deepEqual(await sourcesOfClaim(), [`${bucketHolder} 2`])
+    })
+
+    for (const method of ['PATCH', 'POST']) {
+      it(`gets no empty volume if the undo breaks off at its ${method}, and the next one goes on`, async () => {
+        meddle = (transport) => ({
+          watch: (...all) => transport.watch(...all),
+          send: (request) => (request.method === method && !request.path.endsWith('claims') ? Promise.reject(new Error('refused')) : transport.send(request)),
+        })
+        const failed = await ask({}, true)
+        deepEqual(claimSteps(failed), ['create data: refused'])
+        meddle = (transport) => transport
+        deepEqual(claimSteps(await undo({ what: failed.changes[0]?.id })), [`change data: ${fromCopy}`])
+        deepEqual(await sourcesOfClaim(), [`${bucketHolder} 2`])
+      })
+    }
+
+    it('begins empty once they are being swept', async () => {
+      await markKey('2000-01-01T00:00:00Z')
+      deepEqual(claimSteps(await undo()), ['create data: n1 has not kept its data: it begins empty'])
+      deepEqual(await sourcesOfClaim(), [])
+    })
   })
 
   it('gives the data to a claim that was made again only when told, and sets its own volume aside', async () => {

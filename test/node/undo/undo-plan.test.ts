@@ -10,7 +10,7 @@ const ownedBy = (name: string, controller = false): JsonObject => ({ ownerRefere
 
 describe('undo / undo plan', () => {
   const plan = (states: readonly Partial<ObjectStates>[], isForced = false): UndoPlan =>
-    planUndo(states.map((one) => ({ before: undefined, after: undefined, now: undefined, shape: untyped, ...one })), { volume: () => undefined, deletedVolume: () => undefined, node: () => undefined, isThere: (uid) => uid === 'uid-there' }, isForced)
+    planUndo(states.map((one) => ({ before: undefined, after: undefined, now: undefined, shape: untyped, ...one })), { volume: () => undefined, deletedVolume: () => undefined, node: () => undefined, secret: () => undefined, nowMs: 0, isThere: (uid) => uid === 'uid-there' }, isForced)
   const said = ({ returns, revisions, removals, conflicts, going }: UndoPlan): readonly string[] => [
     ...returns.map(({ object }) => `create ${stringIn(object, 'metadata', 'name')}`),
     ...revisions.map(({ object }) => `change ${stringIn(object, 'metadata', 'name')} to ${JSON.stringify(objectIn(object, 'data'))} at ${stringIn(object, 'metadata', 'resourceVersion')}`),

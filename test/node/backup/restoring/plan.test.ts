@@ -35,6 +35,17 @@ describe('backup / restoring', () => {
     deepEqual(plan(view({ now: volume({ claimRef: { namespace: 'shop', name: 'other', uid: 'x' } }) })), [[claimKey], undefined, 'begins empty: its volume is gone'])
   })
 
+  it('a deleted claim of which the backup has no data gets the folder that its peer has kept, and never an empty one', () => {
+    const before = { ...volume(onMachine('here')), metadata: { name: 'pv-1', annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path' } } }
+    const keeping: RestoreView = { ...view({ before, isSameCluster: true }), isKept: (node, name) => `${node} ${name}` === 'here pv-1' }
+    const outcome = planObject(candidate(claimKey, claim), keeping)
+    deepEqual(boundTo(outcome), [[claimKey, volumeKey], 'pv-1', 'has its data as it was when it was deleted, which here has kept'])
+    equal(outcome.kind === 'make' && valueIn(outcome.puts[1]?.object, 'metadata', 'annotations', 'shoal.dev/undeleted'), 'true')
+    const copy = { id: 'abcdef01', round: 1, at: '2026-01-01T00:00:00Z', bytes: 5, holder: 'place:shoal-backup', repository: '0123456789abcdef-1' }
+    const filled = planObject(candidate(claimKey, claim), { ...keeping, data: () => ({ copy }) })
+    deepEqual(filled.kind === 'make' && [filled.data, valueIn(filled.puts[0]?.object, 'spec', 'volumeName')], ['found', undefined])
+  })
+
   it('a volume comes without its claim only if nobody deletes its data for that', () => {
     const plan = (spec: JsonObject) => planObject(candidate(volumeKey, volume(spec)), view()).kind
     deepEqual([plan({}), plan({ persistentVolumeReclaimPolicy: 'Retain' }), plan({ claimRef: undefined }), plan({ claimRef: undefined, ...onMachine('lost') })], ['keep', 'make', 'make', 'keep'])
