@@ -70,7 +70,8 @@ function mayExec({ user, namespace }: AdmissionRequest, world: AdmissionWorld): 
 
 export const copySettings: AdmissionPlugin = {
   name: 'CopySettings',
-  handles: (request) => (request.operation === 'create' || request.operation === 'update') && request.subresource === '' && placesOf(request) !== undefined,
+  // A write to the status may change annotations too.
+  handles: (request) => (request.operation === 'create' || request.operation === 'update') && ['', 'status'].includes(request.subresource) && placesOf(request) !== undefined,
   admit: (request, world) => {
     const { definition, name: objectName, object, old, warn } = request
     const before = old === undefined ? [] : placesOf(request)?.(old) ?? []

@@ -56,13 +56,13 @@ describe('apiserver / admission / volumes', () => {
 
   it('lets only those name a hook who may run commands in Pods', async () => {
     const rbac = '/apis/rbac.authorization.k8s.io/v1/namespaces/default'
-    await write(api, 'POST', `${rbac}/roles`, { metadata: { name: 'claims' }, rules: [{ apiGroups: [''], resources: ['persistentvolumeclaims'], verbs: ['patch'] }] })
+    await write(api, 'POST', `${rbac}/roles`, { metadata: { name: 'claims' }, rules: [{ apiGroups: [''], resources: ['persistentvolumeclaims', 'persistentvolumeclaims/status'], verbs: ['patch'] }] })
     await write(api, 'POST', `${rbac}/rolebindings`, { metadata: { name: 'claims' }, roleRef: { kind: 'Role', name: 'claims' }, subjects: [{ kind: 'User', name: 'jane' }] })
     await write(api, 'POST', claims, { ...claimWith({}), metadata: { name: 'hooked', annotations: { 'shoal.dev/before-copy': 'sync' } } })
-    const annotate = (annotations: JsonObject): Promise<unknown> =>
-      createClient(api.server.transport({ name: 'jane', groups: [] })).resource(persistentVolumeClaims).patch('hooked', 'default', { metadata: { annotations } })
+    const annotate = (annotations: JsonObject, options = {}): Promise<unknown> =>
+      createClient(api.server.transport({ name: 'jane', groups: [] })).resource(persistentVolumeClaims).patch('hooked', 'default', { metadata: { annotations } }, options)
     await annotate({ 'shoal.dev/copies': '1' })
-    await rejects(annotate({ 'shoal.dev/before-copy': 'id' }), /needs the right to create pods\/exec/)
+    for (const options of [{}, { subresource: 'status' }]) await rejects(annotate({ 'shoal.dev/before-copy': 'id' }, options), /needs the right to create pods\/exec/)
   })
 
   describe('for a guest', () => {
