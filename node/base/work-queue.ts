@@ -32,6 +32,8 @@ export interface WorkQueueDeps {
   readonly failed: (key: string, error: unknown, attempts: number) => void
   /** The queue was full and keys were refused: called when it is empty again, to add everything anew. */
   readonly overflowed?: () => void
+  /** Such a key does not wait for others, however many run. */
+  readonly isUrgent?: (key: string) => boolean
   readonly recorder?: WorkQueueRecorder
 }
 
@@ -78,7 +80,10 @@ export class WorkQueue {
       this.#again.add(key)
       return
     }
-    if (this.#waiting.has(key)) return
+    if (this.#waiting.has(key)) {
+      if (this.#deps.isUrgent?.(key) === true) this.#wake()
+      return
+    }
     if (this.#waiting.size >= this.#options.capacity) {
       this.#overflowed = true
       return
@@ -136,8 +141,12 @@ export class WorkQueue {
   }
 
   #startRuns(): void {
+    const { isUrgent } = this.#deps
     for (const [key, addedMs] of this.#waiting) {
-      if (this.#running.size >= this.#options.concurrency) return
+      if (this.#running.size >= this.#options.concurrency) {
+        if (isUrgent === undefined) return
+        if (!isUrgent(key)) continue
+      }
       this.#waiting.delete(key)
       this.#running.add(key)
       this.#deps.recorder?.waited(this.#deps.clock.bootMs() - addedMs)

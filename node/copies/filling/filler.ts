@@ -61,6 +61,8 @@ export class Filler {
       clock: deps.clock,
       run: (name, signal) => this.#look(name, signal),
       failed: (volume, error) => deps.logger.debug('the filling of a volume was broken off', { volume, error }),
+      // The last pass of a move, for which Pods are stopped.
+      isUrgent: (name) => this.#held.has(name),
       overflowed: () => deps.volumes.list().forEach((volume) => this.consider(volume)),
     }, queueLimits)
   }

@@ -36,6 +36,8 @@ export class Copier {
       clock: deps.clock,
       run: (name, signal) => this.#look(name, signal),
       failed: (volume, error) => deps.logger.debug('a round of copies was broken off', { volume, error }),
+      // The first copies of other volumes may take hours.
+      isUrgent: (name) => this.#assignment(deps.volumes.get(name))?.requests.some(({ isLast }) => isLast === true) === true,
       overflowed: () => deps.volumes.list().forEach((volume) => this.consider(volume)),
     }, { capacity: roundsCapacity, concurrency: roundsAtOnce, backoffBaseMs: retryFirstMs, backoffMostMs: retryMostMs })
   }

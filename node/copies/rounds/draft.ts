@@ -68,7 +68,8 @@ export class Draft {
   fail({ holder, tags }: Delivery, error: unknown): void {
     const reason = messageOf(error)
     const before = this.failureAt(holder)
-    this.#record = withFailure(this.#record, { holder, tags, reason, kind: kindOf(error) }, this.#deps.clock.wallMs())
+    const failure = { holder, tags, reason, kind: kindOf(error), lacksInstant: noInstant.is(error) || undefined }
+    this.#record = withFailure(this.#record, failure, this.#deps.clock.wallMs())
     if (before?.reason !== this.failureAt(holder)?.reason) this.tell('Warning', 'CopyFailed', `No copy was brought to ${holderWords(holder)}: ${reason}`)
   }
 

@@ -6,6 +6,7 @@ import { timestamp } from '../../base/clock.ts'
 import { persistentVolumes } from '../../client/resource-types.ts'
 import type { Instant } from '../../kubelet/volumes/instant/types.ts'
 import { type CopyAssignment, receiversOf } from '../../objects/volumes/copies/assignment.ts'
+import { copyWithData } from '../../objects/volumes/copies/copies.ts'
 import { placeSecretOf, repositoryName } from '../../objects/volumes/copies/names.ts'
 import { requestsOf, tagOf } from '../../objects/volumes/copies/requests.ts'
 import { ifMissing } from '../../platform/failures.ts'
@@ -100,6 +101,8 @@ export class Round {
     const { clock, instants } = this.#deps
     const { assignment, signal } = this.#order
     const folder = await this.#folder()
+    const awaited = assignment.requests.filter(({ isLast }) => isLast === true).map(tagOf)
+    if (destinations.some(({ tags }) => tags.some((tag) => awaited.includes(tag)))) await instants.whenUnused(this.#name, signal)
     const [first] = destinations
     if (first !== undefined && destinations.length === 1 && this.#stillTags(first).length > 0) {
       return this.#backUp(first, { folder, atMs: clock.wallMs(), frozenMs: 0 }, undefined)
@@ -121,8 +124,7 @@ export class Round {
   /** The volume's folder. One that no Pod has used yet is not there, and counts as empty; one that had data is lost with its disk. */
   async #folder(): Promise<string> {
     const folder = join(this.#deps.volumesDirectory, this.#name)
-    const hadData = this.#draft.record.repositories.some(({ snapshots }) => (snapshots.at(-1)?.bytes ?? 0) > 0)
-    if (!hadData || await stat(folder).catch(ifMissing(undefined)) !== undefined) return folder
+    if (copyWithData(this.#order.volume) === undefined || await stat(folder).catch(ifMissing(undefined)) !== undefined) return folder
     throw notCopied.make({ reason: 'the folder of the volume is gone from its peer: have the claim come back from a copy' })
   }
 

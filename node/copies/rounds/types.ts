@@ -17,7 +17,7 @@ export interface RoundDeps {
   readonly logger: Logger
   readonly recorder: EventRecorder
   readonly repositories: Repositories
-  readonly instants: Pick<VolumeInstants, 'use' | 'forget'>
+  readonly instants: Pick<VolumeInstants, 'use' | 'whenUnused' | 'forget'>
   readonly volumesDirectory: string
   /** As `fingerprintOf`. */
   readonly fingerprint: (folder: string, signal: AbortSignal) => Promise<string | undefined>

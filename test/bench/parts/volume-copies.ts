@@ -86,6 +86,7 @@ function roundsOf(bench: InstantBench, home: string, onFrozen: (frozenMs: number
       return read(instant)
     }),
     copyTo: (name, target) => bench.instants.copyTo(name, target),
+    whenUnused: (name, signal) => bench.instants.whenUnused(name, signal),
     forget: (name) => bench.instants.forget(name),
   }
   const deps = { client, repositories, instants, clock: systemClock(), logger: silentLogger, recorder: { event: () => undefined }, fingerprint: fingerprintOf }

@@ -35,6 +35,22 @@ describe('base / work queue', () => {
     assert.deepEqual(runs, [['short', 2_100], ['first', 5_000], ['second', 5_000], ['exact', 5_700]])
   })
 
+  it('runs an urgent key beside those that take all places, also one that waited before it was urgent', async () => {
+    const [runs, urgent]: [string[], Set<string>] = [[], new Set(['first'])]
+    const end = Promise.withResolvers<object>()
+    const run = (key: string): Promise<object> => Promise.resolve(runs.push(key)).then(() => end.promise)
+    const queue = new WorkQueue({ clock: new ManualClock(), run, failed: () => undefined, isUrgent: (key) => urgent.has(key) }, { ...options, concurrency: 1 })
+    for (const key of ['long', 'plain', 'second', 'first']) queue.add(key)
+    await settle()
+    urgent.add('second')
+    queue.add('second')
+    await settle()
+    assert.deepEqual(runs, ['long', 'first', 'second'])
+    end.resolve({})
+    await queue.idle()
+    assert.equal(runs.at(-1), 'plain')
+  })
+
   it('runs a key once for several additions', async () => {
     const runs: string[] = []
     const { queue } = queueOf((key) => Promise.resolve(runs.push(key)).then(() => ({})))

@@ -53,6 +53,7 @@ export class CopiesBench {
           this.instants++
           return read({ folder: this.folder, atMs: this.api.clock.wallMs(), frozenMs: 0 })
         },
+        whenUnused: () => Promise.resolve(),
         forget: () => Promise.resolve(),
       },
     }

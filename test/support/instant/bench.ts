@@ -84,7 +84,7 @@ export class InstantBench {
       pods: () => Promise.resolve([...this.#pods.values()].map(({ pod }) => pod)),
       groupOf: (pod) => Promise.resolve(this.#pods.get(pod.metadata.uid ?? '')?.group),
       runtime: {
-        listContainers: (uid = '') => Promise.resolve([containerOf(uid)]),
+        listContainers: (uid = '') => Promise.resolve(this.#pods.get(uid)?.process.killed === true ? [] : [containerOf(uid)]),
         containerPid: (id) => Promise.resolve(this.#pods.get(id)?.process.pid),
         execSync: (id, command) => this.exec(id, command),
       },

@@ -42,7 +42,7 @@ export function planMove(attempt: Attempt): ReplacingPlan {
 function hasNoFirstPass(volume: PersistentVolume): boolean {
   const asked = moveRequestOf(volume)
   const failure = asked === undefined ? undefined : failureOf(volume, asked)
-  return failure?.kind === 'volume' && failure.tries >= copyTriesMost
+  return failure?.lacksInstant === true && failure.tries >= copyTriesMost
 }
 
 function passWords({ isStill }: CopyRequest, isLast: boolean): string {
@@ -53,7 +53,7 @@ function passWords({ isStill }: CopyRequest, isLast: boolean): string {
 /** The volume's version makes the id one that no earlier copy answers. */
 function asking({ volume, progress }: Attempt, pass: 'first' | 'last', isStill = false): ReplacingPlan {
   const id = `${progress.attempt}-${pass}-${volume.metadata.resourceVersion}`
-  return { step: { kind: 'volume', volume, annotations: requesting({ by: mover, id, to: progress.place, keep: 2, isStill }) } }
+  return { step: { kind: 'volume', volume, annotations: requesting({ by: mover, id, to: progress.place, keep: 2, isLast: pass === 'last', isStill }) } }
 }
 
 /** Undefined once the new volume holds the copy that answers the request. */

@@ -21,7 +21,7 @@ import { instantFolders, instantNotes, instantStamps } from './staging/places.ts
 import { checkRsync, Staging } from './staging/staging.ts'
 import { canSnapshot, lacksSubvolume, makeSnapshot, makeVolumeFolder, removeVolumeFolder } from './subvolumes.ts'
 import type { Instant, InstantWish, VolumeInstants } from './types.ts'
-import { type OwnVolume, podsToFreeze, runVolumeHook, type UsersDeps } from './volume-users.ts'
+import { awaitStops, type OwnVolume, podsToFreeze, runVolumeHook, type UsersDeps } from './volume-users.ts'
 
 export interface InstantsDeps extends UsersDeps, RoomDeps {
   readonly clock: Pick<Clock, 'wallMs' | 'bootMs'>
@@ -97,6 +97,10 @@ export class Instants implements VolumeInstants {
     }
     // Whoever is told that it is there may change the volume, and count on this after a loss of power.
     await flush(target)
+  }
+
+  async whenUnused(volume: string, signal: AbortSignal): Promise<void> {
+    return awaitStops(this.#deps, this.#places(volume), signal)
   }
 
   async forget(volume: string): Promise<void> {

@@ -6,6 +6,9 @@ export const freezeMostMs = 10_000
 export const freezeLeastMs = 10
 /** A freeze waits this long for containers that are just being started; then that instant is given up. */
 export const startsPatienceMs = 30_000
+/** Containers whose Pods are gone are waited for so long, and looked at so often. */
+export const stopsPatienceMs = 30_000
+export const stopsLookMs = 200
 /** A probe or a hook that failed while its container was frozen is repeated so often; then its failure counts. */
 export const disturbedRepeats = 2
 

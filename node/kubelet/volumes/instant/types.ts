@@ -44,6 +44,8 @@ export interface VolumeInstants {
    * if the disk has no room, and with pathFailed.
    */
   copyTo(volume: string, target: string): Promise<void>
+  /** Resolves when no container runs with the volume: those of a Pod without a grace period outlive its object. Rejects with noInstant if one stays. */
+  whenUnused(volume: string, signal: AbortSignal): Promise<void>
   /** No more instants will follow: frees what was kept for them. It is quick if nothing was. */
   forget(volume: string): Promise<void>
 }

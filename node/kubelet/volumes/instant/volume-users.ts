@@ -1,4 +1,5 @@
 // The Pods that run with a volume on this machine, and the hook that runs in them.
+import { setTimeout as pause } from 'node:timers/promises'
 import type { Client } from '../../../client/client.ts'
 import { isNotFound } from '../../../client/errors.ts'
 import { persistentVolumeClaims } from '../../../client/resource-types.ts'
@@ -10,7 +11,7 @@ import { containersOf, identityOf, specOf } from '../../view.ts'
 import type { ReadyVolumes } from '../ready-volumes.ts'
 import { noInstant } from './errors.ts'
 import type { Freezer, RunningPod } from './freezing/freezer.ts'
-import { saidMostChars } from './limits.ts'
+import { saidMostChars, stopsLookMs, stopsPatienceMs } from './limits.ts'
 import type { Hook } from './types.ts'
 
 export interface UsersDeps {
@@ -65,6 +66,16 @@ async function usersOf(deps: UsersDeps, own: OwnVolume): Promise<readonly User[]
     if (names.length > 0) users.push({ pod, names, running })
   }
   return users
+}
+
+/** Resolves when no container runs with the volume. Rejects with noInstant if one still does after a while. */
+export async function awaitStops(deps: UsersDeps, own: OwnVolume, signal: AbortSignal): Promise<void> {
+  for (let waitedMs = 0; ; waitedMs += stopsLookMs) {
+    const [user] = await usersOf(deps, own)
+    if (user === undefined) return
+    if (waitedMs >= stopsPatienceMs) throw noInstant.make({ volume: own.name, obstacle: 'other', reason: `its Pod ${identityOf(user.pod).name} does not stop` })
+    await pause(stopsLookMs, undefined, { signal })
+  }
 }
 
 /** The Pods that have to stand still for an instant of the volume. */

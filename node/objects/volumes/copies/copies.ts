@@ -60,6 +60,12 @@ export function copiesOf(volume: PersistentVolume): readonly Copy[] {
 /** The newest copy that is not known to be damaged. */
 export const newestCopy = (volume: PersistentVolume): Copy | undefined => copiesOf(volume).find(({ damage }) => damage === undefined)
 
+/** A copy, whole or not, which shows that the volume was not empty when it was last copied. So its folder is lost if it is not there. */
+export function copyWithData(volume: PersistentVolume): Copy | undefined {
+  const [latest] = copiesOf(volume)
+  return latest !== undefined && latest.bytes > 0 ? latest : undefined
+}
+
 /** The whole copies that answer a request; none while it waits. */
 export const answersTo = (volume: PersistentVolume, request: Pick<CopyRequest, 'by' | 'id'>): readonly Copy[] =>
   ownCopiesOf(volume).filter(({ tags, damage }) => damage === undefined && tags?.includes(tagOf(request)) === true)

@@ -1,6 +1,6 @@
 // What is known of the copies of a volume. Its peer writes that on the PersistentVolume after each round, so it is there when the machine
 // is not. Order comes from the numbers of rounds, never from times: a clock may have been wrong. Pure.
-import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../access.ts'
+import { isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../access.ts'
 import type { PersistentVolume } from '../../generated/core-v1.ts'
 import type { Json } from '../../json.ts'
 import { timeMs } from '../../times.ts'
@@ -45,6 +45,8 @@ export interface CopyFailure {
   readonly reason: string
   /** Whose fault it is: the volume's own peer could not make the copy, or the holder was not reached, or has no room. */
   readonly kind: 'volume' | 'holder' | 'full'
+  /** The volume could not be had as of one instant. Only that gets better if its Pods are stopped. */
+  readonly lacksInstant?: boolean | undefined
   /** When the first of the failures in a row was, as a timestamp. */
   readonly since?: string | undefined
   /** How many attempts in a row have failed; a new request begins the count anew. */
@@ -89,6 +91,7 @@ function failureIn(value: Json): CopyFailure {
     holder: stringIn(value, 'holder'),
     reason: stringIn(value, 'reason'),
     kind: kind === 'holder' || kind === 'full' ? kind : 'volume',
+    lacksInstant: isTrue(value, 'lacksInstant') || undefined,
     since: unlessEmpty(stringIn(value, 'since')),
     tries: numberIn(value, 'tries') ?? 1,
     tags: stringsIn(value, 'tags'),

@@ -17,6 +17,8 @@ export interface CopyRequest {
   readonly to?: string | undefined
   /** So many of the newest copies that this asker got are not thinned out while the annotation stands; 1 if absent. */
   readonly keep?: number | undefined
+  /** The volume's Pods have been ended for it: it waits for their containers, and not for other volumes. */
+  readonly isLast?: boolean | undefined
   /** No Pod has the volume for as long as the request stands, so its folder is read as it is, and takes no further room. */
   readonly isStill?: boolean | undefined
 }
@@ -28,8 +30,14 @@ export const requestAnnotation = (by: string): string => requestPrefix + by
 export const requesting = ({ by, ...rest }: CopyRequest): { readonly [name: string]: string } => ({ [requestAnnotation(by)]: storedText(rest) })
 
 /** The request that this JSON says. */
-export const requestIn = (value: Json | undefined, by: string): CopyRequest =>
-  ({ by, id: stringIn(value, 'id'), to: unlessEmpty(stringIn(value, 'to')), keep: numberIn(value, 'keep'), isStill: isTrue(value, 'isStill') || undefined })
+export const requestIn = (value: Json | undefined, by: string): CopyRequest => ({
+  by,
+  id: stringIn(value, 'id'),
+  to: unlessEmpty(stringIn(value, 'to')),
+  keep: numberIn(value, 'keep'),
+  isLast: isTrue(value, 'isLast') || undefined,
+  isStill: isTrue(value, 'isStill') || undefined,
+})
 
 /** The requests that stand on a volume, answered or not. */
 export function requestsOf(volume: PersistentVolume): readonly CopyRequest[] {

@@ -5,8 +5,9 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { fingerprintOf } from '../../../../node/copies/rounds/fingerprint.ts'
+import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
 import { CopiesBench } from '../../../support/copies/bench.ts'
-import { minuteMs, startMs } from '../../../support/copies/fixtures.ts'
+import { copiedVolume, makeAssignment, makeSnapshot, minuteMs, startMs } from '../../../support/copies/fixtures.ts'
 import { filesWith } from '../../../support/disk-search.ts'
 
 describe('copies / rounds / round', function () {
@@ -32,6 +33,14 @@ describe('copies / rounds / round', function () {
     match(bench.events.join(), /^CopyFailed: .*the folder of the volume is gone/)
   })
 
+  it('takes no empty copy of a volume that has come back and lost its folder before its first round', async () => {
+    const annotations = fillingFrom([{ ...makeSnapshot(1), holder: 'c', repository: '00000000000000cc-1-0' }])
+    bench.api.change('/api/v1/persistentvolumes/v', () => copiedVolume({ assignment: makeAssignment(), annotations }))
+    rmSync(bench.folder, { recursive: true })
+    await bench.round()
+    deepEqual([bench.newest.holder, bench.instants], ['c', 0])
+  })
+
   it('says what to install on a machine without restic', async () => {
     const path = process.env['PATH']
     for (const name of ['setpriv', 'choom', 'nice', 'ionice']) symlinkSync(execFileSync('which', [name], { encoding: 'utf8' }).trim(), join(bench.directory, name))
@@ -39,7 +48,7 @@ describe('copies / rounds / round', function () {
     await bench.round().finally(() => {
       process.env['PATH'] = path
     })
-    deepEqual(bench.record.failures.map(({ kind, reason }) => [kind, reason]), [['volume', 'this machine has no restic: install it there (apt install restic)']])
+    deepEqual(bench.record.failures.map(({ kind, reason, lacksInstant }) => [kind, lacksInstant, reason]), [['volume', undefined, 'this machine has no restic: install it there (apt install restic)']])
   })
 
   it('sees every change by its fingerprint, and has none of a volume that was just written', async () => {

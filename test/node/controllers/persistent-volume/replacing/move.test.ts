@@ -40,6 +40,17 @@ describe('controllers / persistent volume / replacing / move', () => {
     assert.deepEqual([world.starts.length, world.volumes().length], [1, 1])
   })
 
+  it('a Pod is stopped for all of a move only if that helps', async () => {
+    world = await World.of(['b'])
+    world.lack = 'restic'
+    await world.ask('current')
+    assert.match((await world.settled())?.message ?? '', /b gets no copy of it \(no restic\)/)
+    assert.equal(world.starts.length, 1)
+    world.lack = 'instant'
+    await world.ask('current')
+    assert.deepEqual([(await world.settled())?.state, world.runsOn()], ['done', 'b'])
+  })
+
   for (const [how, fault, said] of [
     ['the other peer dies', () => world.kill('b'), /b, which was to get it, is gone/],
     ['it is cancelled', () => world.annotate(notAsking), /withdrawn/],

@@ -37,6 +37,8 @@ export class World {
   /** Ids of copies that cannot be read, and peers that take none. */
   readonly unreadable = new Set<string>()
   readonly full = new Set<string>()
+  /** What the volumes' own peers lack for a copy. */
+  lack: 'restic' | 'instant' | undefined
   /** The data that the Pod found in its first claim at each start. */
   readonly starts: { readonly node: string; readonly found: number }[] = []
   /** The last value that a Pod has written there. */
@@ -222,9 +224,12 @@ export class World {
     this.#keys.set(name, key)
     const before = recordOf(volume)
     const round = before.round + 1
-    const failures = holders.filter((holder) => this.full.has(holder))
-      .map((holder) => ({ holder, reason: 'its disk is full', kind: 'full', tags, tries: (before.failures[0]?.tries ?? 0) + 1 }))
-    const made = holders.filter((holder) => !this.full.has(holder)).map((holder) => {
+    const isStill = requestsOf(volume).some((request) => request.isStill === true && request.isLast === true)
+    const lack = this.lack === 'instant' && isStill ? undefined : this.lack
+    const why = lack === undefined ? { reason: 'its disk is full', kind: 'full' } : { reason: `no ${lack}`, kind: 'volume', lacksInstant: lack === 'instant' }
+    const fails = (holder: string): boolean => lack !== undefined || this.full.has(holder)
+    const failures = holders.filter(fails).map((holder) => ({ holder, ...why, tags, tries: (before.failures[0]?.tries ?? 0) + 1 }))
+    const made = holders.filter((holder) => !fails(holder)).map((holder) => {
       const id = hex(this.copies.size + 1, 12)
       this.copies.set(id, this.folders.get(name) ?? 0)
       return { holder, name: `${key}-${round}`, snapshots: [{ id, round, at: timestamp(this.plane.clock.wallMs()), bytes: 1, tags }] }

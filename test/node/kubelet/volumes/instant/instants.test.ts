@@ -12,6 +12,7 @@ import { removeFolder } from '../../../../../node/kubelet/volumes/mount-table.ts
 import type { Node } from '../../../../../node/objects/generated/core-v1.ts'
 import { folderReportAnnotation, folderReportText } from '../../../../../node/objects/volumes/deleted.ts'
 import { eventually } from '../../../../support/eventually.ts'
+import { settle } from '../../../../support/fake-api.ts'
 import { InstantBench } from '../../../../support/instant/bench.ts'
 import { agreedCount, writer } from '../../../../support/instant/counters.ts'
 import { digestOf } from '../../../../support/instant/differences.ts'
@@ -124,6 +125,16 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
     await rejects(seen(namesIn), /this machine has no rsync: install it there \(apt install rsync\)/)
     await bench.instants.copyTo('v', join(bench.volumesDirectory, 'snapshot'))
     deepEqual([existsSync(join(bench.volumesDirectory, 'snapshot/data')), bench.events.length], [true, 1])
+  })
+
+  it('say that a volume is unused only when its last container has ended', async () => {
+    const container = await bench.run('db-0', 'v', idle)
+    const { signal } = new AbortController()
+    const unused = bench.instants.whenUnused('v', signal).then(() => container.killed)
+    await bench.instants.whenUnused('other', signal)
+    await settle()
+    container.kill()
+    equal(await unused, true)
   })
 
   it('are only of folders of volumes', async () => {
