@@ -34,8 +34,8 @@ export function planMove(attempt: Attempt): ReplacingPlan {
   const pass = isStill ? undefined : planPass(attempt, successor, asked, passWords(asked, isLast))
   if (pass !== undefined) return pass
   const done = `The volume has moved from ${progress.from} to ${progress.place}, with all its data.`
-  if (isLast) return inheriting(attempt, successor) ?? switching(attempt, successor, done)
-  return planSiblings(attempt) ?? stopping(attempt, successor) ?? { ...asking(attempt, 'last', isStill), needsStandstill: true }
+  if (isLast) return inheriting(attempt, successor) ?? planSiblings(attempt, hasLastPass) ?? switching(attempt, successor, done)
+  return planSiblings(attempt, hasFirstPass) ?? stopping(attempt, successor) ?? { ...asking(attempt, 'last', isStill), needsStandstill: true }
 }
 
 /** Its peer cannot copy it while Pods write, most likely for want of room for a staging folder. It can once they have stopped. */
@@ -80,13 +80,13 @@ function inheriting({ volume, progress }: Attempt, successor: PersistentVolume):
   return { step: { kind: 'volume', volume: successor, annotations: fillingFrom([...sources, ...elsewhere.slice(0, inheritedMost)]) } }
 }
 
-/** A Pod needs all its volumes on one peer: it is stopped only when the others are ready to go too. */
-function planSiblings(attempt: Attempt): ReplacingPlan | undefined {
+/** A Pod needs all its volumes on one peer: neither is it stopped, nor does one of them go, before the others are as far. */
+function planSiblings(attempt: Attempt, isAsFar: (sibling: Sibling) => boolean): ReplacingPlan | undefined {
   const { siblings, progress } = attempt
   const behind = siblings.filter(({ volume }) => homeOf(volume) === progress.from)
   const staying = behind.find(({ claim }) => runningOf(claim) === undefined)
   if (staying !== undefined) return failing(attempt, `its Pod also uses the claim ${staying.claim.metadata.name}, which does not move.`)
-  const late = behind.find((sibling) => !hasFirstPass(sibling))
+  const late = behind.find((sibling) => !isAsFar(sibling))
   return late === undefined ? undefined : { ...waiting(attempt, `waiting for the claim ${late.claim.metadata.name} of the same Pod`), againAfterMs: siblingLookMs }
 }
 
@@ -95,4 +95,11 @@ function hasFirstPass(sibling: Sibling): boolean {
   if (successor === undefined) return false
   const isClosed = sibling.volume.metadata.annotations?.[replacedBy] === successor.metadata.name
   return isClosed || hasNoFirstPass(sibling.volume) || fillingOf(successor)?.state === 'filled'
+}
+
+function hasLastPass(sibling: Sibling): boolean {
+  const successor = successorOf(sibling)
+  const filling = successor === undefined ? undefined : fillingOf(successor)
+  const asked = moveRequestOf(sibling.volume)
+  return asked?.isLast === true && filling?.state === 'filled' && answersTo(sibling.volume, asked).some(({ id }) => id === filling.copy.id)
 }

@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict'
 import { createClient } from '../../../../../node/client/client.ts'
 import { persistentVolumeClaims, pods } from '../../../../../node/client/resource-types.ts'
+import { moveRequestOf } from '../../../../../node/controllers/persistent-volume/replacing/move.ts'
 import type { Pod } from '../../../../../node/objects/generated/core-v1.ts'
+import { answersTo } from '../../../../../node/objects/volumes/copies/copies.ts'
 import { homeOf } from '../../../../../node/objects/volumes/matching.ts'
 import { replacedBy } from '../../../../../node/objects/volumes/replacing/annotations.ts'
 import { claimInstants } from '../../../../../node/objects/volumes/replacing/choices.ts'
@@ -76,6 +78,16 @@ describe('controllers / persistent volume / replacing / move', () => {
     await world.until('it runs elsewhere', () => world.starts.length === 2)
     assert.deepEqual([homeOf(world.volume()), homeOf(world.volume('log'))], [world.runsOn(), world.runsOn()])
     assert.notEqual(world.runsOn(), 'a')
+  })
+
+  it('if the last pass of one claim fails, the others of its Pod stay too', async () => {
+    world = await World.of(['b'], { claims: ['data', 'log'] })
+    for (const claim of ['data', 'log']) await world.ask('current', { claim })
+    const lastOfLog = () => answersTo(world.volume('log'), moveRequestOf(world.volume('log')) ?? { by: '', id: '' })
+    await world.until('the last copy is taken', () => moveRequestOf(world.volume('log'))?.isLast === true && lastOfLog().length > 0)
+    for (const { id } of lastOfLog()) world.unreadable.add(id)
+    await world.until('the Pod runs again', () => world.starts.length === 2)
+    assert.deepEqual([homeOf(world.volume()), homeOf(world.volume('log'))], ['a', 'a'])
   })
 
   it('a drain evicts the Pod itself, and sees it gone only when the volume is elsewhere', async () => {
