@@ -9,6 +9,7 @@ import type { CliContext, Flags, Verb } from '../../verb.ts'
 import { countWords, sizeCell } from '../../volume-words.ts'
 
 const nothingKept = 'No data of deleted volumes is kept.'
+const purgeWarning = 'This data is deleted for good: `shoal undo` then brings these claims back empty, or from their copies, which stay for three more days.'
 
 async function deletedOf(context: CliContext, flags: Flags): Promise<readonly DeletedVolumeStatus[]> {
   return (await askDaemon<{ readonly deleted: readonly DeletedVolumeStatus[] }>(context, flags, { path: '/volumes/deleted' })).deleted
@@ -53,7 +54,7 @@ export const volumePurgeVerb: Verb = {
       context.out(nothingKept)
       return 0
     }
-    for (const line of [...deletedTable(doomed), '', 'This data is deleted for good: `shoal undo` then brings these claims back empty.']) context.out(line)
+    for (const line of [...deletedTable(doomed), '', purgeWarning]) context.out(line)
     if (!(await confirmed(flags, 'volume purge', 'purge'))) {
       context.out('Nothing was done.')
       return 1
