@@ -33,7 +33,7 @@ export function withSnapshot(record: CopyRecord, address: RepositoryAddress, sna
 export const wasTried = (failure: CopyFailure, tags: readonly string[]): boolean => tags.every((tag) => failure.tags?.includes(tag))
 
 /** With a further attempt that has failed. */
-export function withFailure(record: CopyRecord, failure: Pick<CopyFailure, 'holder' | 'kind' | 'reason' | 'tags'>, nowMs: number): CopyRecord {
+export function withFailure(record: CopyRecord, failure: Omit<CopyFailure, 'since' | 'tries'>, nowMs: number): CopyRecord {
   const before = record.failures.find(({ holder }) => holder === failure.holder)
   const since = before?.kind === failure.kind && (timeMs(before.since) ?? nowMs) < nowMs ? before.since : timestamp(nowMs)
   const tries = before !== undefined && wasTried(before, failure.tags ?? []) ? before.tries + 1 : 1

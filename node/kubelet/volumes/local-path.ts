@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { required } from '../../../protocol/base/assert.ts'
 import type { PersistentVolume, Pod } from '../../objects/generated/core-v1.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
-import { newestCopy } from '../../objects/volumes/copies/copies.ts'
+import { copyWithData } from '../../objects/volumes/copies/copies.ts'
 import { replacedBy, whyClosed } from '../../objects/volumes/replacing/annotations.ts'
 import { copyOf, isToBeCopied } from '../../objects/volumes/snapshots.ts'
 import { ifMissing } from '../../platform/failures.ts'
@@ -50,8 +50,8 @@ function whyClosedTo(pod: Pod, volume: PersistentVolume): string | undefined {
 
 /** A machine with a new disk and its old name must not begin empty: its next copies would push out those that have the data. */
 async function whyLost(volume: PersistentVolume, folder: string): Promise<string | undefined> {
-  const copy = newestCopy(volume)
-  if (copy === undefined || copy.bytes === 0 || await stat(folder).then(() => true, ifMissing(false))) return undefined
+  const copy = copyWithData(volume)
+  if (copy === undefined || await stat(folder).then(() => true, ifMissing(false))) return undefined
   const { namespace, name } = volume.spec?.claimRef ?? {}
   return `its folder ${folder} is gone. To go on from the copy of ${copy.at}: shoal volume recover ${namespace}/${name}`
 }

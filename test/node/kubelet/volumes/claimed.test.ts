@@ -76,7 +76,7 @@ describe('kubelet / volumes / claimed', () => {
   })
 
   it('makes no empty folder for a volume that has a copy with data: the disk is another', async () => {
-    const copy = { id: 'abcdef01', round: 1, at: '2026-01-01T00:00:00Z', bytes: 5, holder: 'n2', repository: '0123456789abcdef-1' }
+    const copy = { id: 'abcdef01', round: 1, at: '2026-01-01T00:00:00Z', bytes: 5, holder: 'n2', repository: '0123456789abcdef-1', damage: 'perhaps' }
     const lost = { ...made(), metadata: { name: 'pv', annotations: { ...ours, ...fillingFrom([copy]), 'shoal.dev/copied-at': copy.at } } }
     await rejects(place(bound(), lost), /its folder .* is gone\. To go on from the copy of 2026-01-01T00:00:00Z: shoal volume recover default\/data/)
     const undeleted = { ...lost, metadata: { name: 'pv', annotations: { ...lost.metadata.annotations, 'shoal.dev/undeleted': 'true' } } }
