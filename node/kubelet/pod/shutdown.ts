@@ -21,6 +21,9 @@ export interface StoppablePod {
 /** Why no container starts. */
 export const shuttingDown: Waiting = { reason: 'NodeShutdown', message: 'the node is shutting down' }
 
+/** Whether the Pod can come to an end by itself, as those of Jobs do. */
+export const runsOnce = (pod: Pod): boolean => (specOf(pod).restartPolicy ?? 'Always') !== 'Always'
+
 /**
  * A Pod that restarts always runs again after the boot, unless it is deleted. Any other ends for good once it has begun: a program that
  * answers the stop signal with success has not done its work. `last` is what its worker has found last.
@@ -28,7 +31,6 @@ export const shuttingDown: Waiting = { reason: 'NodeShutdown', message: 'the nod
 export function shutdownOf(pod: Pod, last: { readonly view: PodView; readonly plan: PodPlan } | undefined, graceSeconds: number): Shutdown {
   const hasEnded = isPodTerminal(pod) || last?.plan.end !== undefined
   const hasBegun = last === undefined ? pod.status?.phase === 'Running' : last.view.containers.length > 0
-  const runsOnce = (specOf(pod).restartPolicy ?? 'Always') !== 'Always'
   const isDeleted = pod.metadata.deletionTimestamp !== undefined
-  return { graceSeconds, isFinal: !hasEnded && hasBegun && (runsOnce || isDeleted) }
+  return { graceSeconds, isFinal: !hasEnded && hasBegun && (runsOnce(pod) || isDeleted) }
 }

@@ -36,6 +36,7 @@ import { evictedReason, heldPlan, planPod } from './plan.ts'
 import type { PodAction, PodPlan } from './plan.ts'
 import { Remains, type RemainsDeps } from './remains.ts'
 import { type SandboxDeps, startSandbox } from './sandbox-start.ts'
+import { ShutdownNote } from './shutdown-note.ts'
 import { shutdownOf, shuttingDown, type StoppablePod } from './shutdown.ts'
 import type { Starter } from './starter.ts'
 import { StatusWriter } from './status-writer.ts'
@@ -75,6 +76,7 @@ export class PodWorker implements StoppablePod {
   readonly #times: PodTimes
   readonly #remains: Remains
   readonly #resizer: Resizer
+  readonly #shutdownNote: ShutdownNote
   readonly #crashes = new Crashes()
   readonly #messages = new Map<string, string>()
   readonly #restarts = new Set<string>()
@@ -109,6 +111,7 @@ export class PodWorker implements StoppablePod {
     this.#attempts = new Attempts(deps.clock)
     this.#times = new PodTimes(deps, pod)
     this.#remains = new Remains(deps)
+    this.#shutdownNote = new ShutdownNote(deps)
     this.#resizer = new Resizer({ ...deps, restart: (id) => this.#restarts.add(id), onResized: () => { this.#refreshedMs = -Infinity } })
     this.#refreshedMs = deps.clock.bootMs()
     this.#observer = new Observer(deps.runtime, identityOf(pod).uid)
@@ -316,6 +319,8 @@ export class PodWorker implements StoppablePod {
   }
 
   async #look(): Promise<PodView> {
+    const recalled = await this.#shutdownNote.recall(this.#pod)
+    if (recalled !== undefined) this.#shutdown = recalled
     const found = await this.#observer.observe()
     const observed = { ...found, containers: [...found.containers, ...this.#remains.removedContainers()].map((each) => passedOver(this.#pod, each)) }
     for (const each of observed.containers) {
@@ -372,7 +377,7 @@ export class PodWorker implements StoppablePod {
         return true
       case 'endPod':
         this.#prober.endLiveness()
-        await this.#endWithin(action.graceSeconds, (ending) => ending.run(view))
+        await this.#endWithin(action.graceSeconds, (ending) => this.#shutdownNote.write(view).then(() => ending.run(view)))
         return true
       case 'createSandbox':
         return this.#createSandbox(view, plan, action.attempt)
@@ -454,6 +459,7 @@ export class PodWorker implements StoppablePod {
     this.#ending ??= new Ending(this.#deps, this.#graceSeconds ?? (this.#gone ? Math.min(grace, 1) : grace))
     const before = await this.#look()
     this.#prober.endLiveness()
+    await this.#shutdownNote.write(before)
     await this.#ending.endContainers(before)
     this.#prober.stop()
     const view = withoutNetwork({ ...await this.#look(), pod: this.#deps.allocations.allocatedPod(this.#pod) })

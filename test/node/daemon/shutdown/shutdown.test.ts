@@ -73,6 +73,19 @@ describe('daemon / shutdown', () => {
     equal(pod && podCondition(pod, 'DisruptionTarget')?.reason, 'TerminationByKubelet')
   })
 
+  it('it has failed after the boot too, if that could not be written for want of a majority', async () => {
+    await run('job', { restartPolicy: 'Never' }, 'Job')
+    hasQuorum = false
+    bench.api.breakAfter(0)
+    await shutDown()
+    bench.isShuttingDown = () => false
+    await bench.restart(() => Promise.resolve(bench.api.repair()))
+    await bench.until('its end', 'job', (pod) => pod?.status?.phase !== 'Running')
+    const pod = await bench.pod('job')
+    deepEqual([pod?.status?.phase, pod?.status?.reason, pod?.status?.containerStatuses?.[0]?.state?.terminated?.exitCode], ['Failed', 'Terminated', 0])
+    equal(pod && podCondition(pod, 'DisruptionTarget')?.reason, 'TerminationByKubelet')
+  })
+
   it('the only Pod of a Service serves until another one does', async () => {
     await run('web', {}, 'ReplicaSet')
     const endpoint = { addresses: ['10.244.0.2'], nodeName: 'n1', targetRef: { uid: (await bench.pod('web'))?.metadata.uid } }
