@@ -32,7 +32,8 @@ export function witnessRoutes({ store, peer, clock, logger, location, farewell }
     'GET /state': () => Promise.resolve(stateOf(name, 'member')),
     'GET /status': () => Promise.resolve(statusOf({ store, peer, apiPort: 0 })),
     'POST /leave': async () => {
-      if (!peer.removed()) await removeSelf({ store, clock, commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters() }, name, () => peer.removed())
+      const removal = { store, clock, commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters(), isPartial: true }
+      if (!peer.removed()) await removeSelf(removal, name, () => peer.removed())
       clock.after(farewellMs, farewell)
     },
     ...survivorRoutes(peer, clock, undefined, location),

@@ -4,25 +4,33 @@
 // The voters are rearranged by the engine, which reads the table; Pods and the Node object are the controllers' matter.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
+import type { Condition } from '../../../protocol/message/transaction.ts'
 import { delay } from '../../base/clock.ts'
 import { lastPeer, peerUnknown, voteNeeded } from '../errors.ts'
 import { manageTimeoutMs, type ManageDeps } from './invitations.ts'
 import { voteMovesMs } from '../limits.ts'
 import { removedPrefix } from '../../../protocol/state/rows.ts'
-import { dataKeyKeyOf, levelKeyOf, lostPrefix, nameKeyOf, parseObject, peerKeyOf, putJson, readPeers, removedKeyOf, upgradeReportKeyOf } from '../records.ts'
+import { dataKeyKeyOf, levelKeyOf, lostPrefix, nameKeyOf, parseObject, peerKeyOf, putJson, readPeers, removedKeyOf, unchanged, upgradeReportKeyOf } from '../records.ts'
 
 const lookEveryMs = 50
 
 export interface RemovalDeps extends ManageDeps {
   /** Who votes, as far as this peer knows. */
   readonly voters: () => readonly PeerId[]
+  /** The state here is a part of that of the others, as on a witness: its versions are its own, and no condition of the others. */
+  readonly isPartial?: boolean
 }
 
-/** Whether others are to vote in the place of a peer. Throws SHOAL_NO_AGREEMENT. */
-export async function noteLeaving({ store, commit }: RemovalDeps, peer: PeerId, leaving: boolean): Promise<void> {
+/** Whether others are to vote in the place of a peer; what else is written into its record meanwhile stays. Throws SHOAL_NO_AGREEMENT. */
+export async function noteLeaving(deps: RemovalDeps, peer: PeerId, leaving: boolean): Promise<void> {
+  const { store, commit, isPartial = false } = deps
   const key = peerKeyOf(peer)
   const stored = parseObject(store.get(key)?.value)
-  await commit({ conditions: [{ kind: 'present', key, live: false }], writes: [putJson(key, { ...stored, leaving })] }, manageTimeoutMs)
+  if (stored === undefined) return
+  const conditions: readonly Condition[] = [{ kind: 'present', key, live: false }, ...(isPartial ? [] : [unchanged(store, key)])]
+  const result = await commit({ conditions, writes: [putJson(key, { ...stored, leaving })] }, manageTimeoutMs)
+  const isOutdated = result.kind === 'refused' && result.condition === 1
+  if (isOutdated) await noteLeaving(deps, peer, leaving)
 }
 
 /** Whether nobody else would hold the state: a witness has none. */

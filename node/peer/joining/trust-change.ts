@@ -7,7 +7,7 @@ import { guestLevel } from '../../../protocol/message/limits.ts'
 import { isApiName } from '../../identity/certificates.ts'
 import { guestsNotYet, lastTrustedPeer, noAgreement, peerUnknown, trustFixed } from '../errors.ts'
 import type { ClusterKeys } from '../keys/cluster-keys.ts'
-import { dataKeyKeyOf, parseObject, peerKeyOf, putJson, readPeers } from '../records.ts'
+import { dataKeyKeyOf, parseObject, peerKeyOf, putJson, readPeers, unchanged } from '../records.ts'
 import { manageTimeoutMs } from './invitations.ts'
 import { giveVoteUp, noteLeaving, type RemovalDeps } from './removal.ts'
 
@@ -50,7 +50,7 @@ async function change(deps: TrustDeps, about: PeerRecord, role: 'peer' | 'guest'
   const key = peerKeyOf(peer)
   const dataKey: Write | undefined = role === 'peer' ? keys.dataKeyFor(peer) : { kind: 'delete', key: dataKeyKeyOf(peer) }
   if (dataKey === undefined) throw noAgreement.make({ reason: 'behind' })
-  const conditions: Condition[] = [{ kind: 'featureLevel', atLeast: guestLevel }, { kind: 'present', key, live: false }]
+  const conditions: Condition[] = [{ kind: 'featureLevel', atLeast: guestLevel }, { kind: 'present', key, live: false }, unchanged(store, key)]
   // Two that become guests at once must not be the last two: the other one's data key would be gone.
   if (role === 'guest') conditions.push({ kind: 'present', key: dataKeyKeyOf(otherFullPeer(deps, name).peer), live: false })
   // The record as it is stored: a newer version may have put more into it than this one reads.
@@ -59,6 +59,6 @@ async function change(deps: TrustDeps, about: PeerRecord, role: 'peer' | 'guest'
   if (result.kind === 'applied') return
   if (result.condition === 0) throw guestsNotYet.make({})
   if (result.condition === 1) throw peerUnknown.make({ name })
-  // Somebody else may hold the state.
+  // Its record was written meanwhile, or somebody else may hold the state.
   return change(deps, about, role)
 }

@@ -2,8 +2,9 @@
 // have it leave to keep them.
 import { deepStrictEqual, equal, rejects } from 'node:assert/strict'
 import { peerUnknown } from '../../../../node/peer/errors.ts'
-import { type RemovalDeps, removePeer, removeSelf } from '../../../../node/peer/joining/removal.ts'
-import { lostPrefix, parseObject, removedKeyOf } from '../../../../node/peer/records.ts'
+import { noteLeaving, type RemovalDeps, removePeer, removeSelf } from '../../../../node/peer/joining/removal.ts'
+import { lostPrefix, parseObject, peerKeyOf, putJson, removedKeyOf } from '../../../../node/peer/records.ts'
+import { withOwnRevision } from '../../../../node/peer/writes/own-revision.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { AgreedTable } from '../../../support/agreed-table.ts'
 
@@ -46,6 +47,21 @@ describe('peer / joining / removal', () => {
     reject(new Error('no answer in time'))
     await removeSelf(deps, 'gnu', () => false)
     await rejects(removeSelf(deps, 'gnu', () => false), peerUnknown.is)
+  })
+
+  it('that a peer leaves undoes no write of its record that comes in between, and brings no removed one back', async () => {
+    const key = peerKeyOf('bee')
+    const record = () => parseObject(table.store.get(key)?.value)
+    const between = [putJson(key, { ...record(), zone: 'attic' })]
+    const commit: RemovalDeps['commit'] = async (transaction) => {
+      if (between.length > 0) await table.commit(withOwnRevision({ conditions: [], writes: between.splice(0) }))
+      return table.commit(transaction)
+    }
+    await noteLeaving({ ...deps, commit }, 'bee', true)
+    deepStrictEqual([record()?.['zone'], record()?.['leaving']], ['attic', true])
+    await removePeer(deps, 'bee')
+    await noteLeaving(deps, 'bee', false)
+    equal(record(), undefined)
   })
 
   it('is a loss also where the keys stay until a person replaces them', async () => {

@@ -3,6 +3,7 @@ import { deepStrictEqual, equal, ok, rejects } from 'node:assert/strict'
 import { guestsNotYet, lastTrustedPeer, noAgreement, peerUnknown, trustFixed } from '../../../../node/peer/errors.ts'
 import { changeTrust, type TrustDeps } from '../../../../node/peer/joining/trust-change.ts'
 import { dataKeyKeyOf, parseObject, peerKeyOf, putJson, readPeers } from '../../../../node/peer/records.ts'
+import { withOwnRevision } from '../../../../node/peer/writes/own-revision.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { guestLevel } from '../../../../protocol/message/limits.ts'
 import type { Transaction } from '../../../../protocol/message/transaction.ts'
@@ -37,6 +38,18 @@ describe('peer / joining / trust', () => {
     equal(table.store.appliedIndex(), index + 1)
     deepStrictEqual(parseObject(table.store.get(peerKeyOf('gnu'))?.value), { ...record, role: 'peer', later: 1 })
     deepStrictEqual(keys(), ['ant', 'bee', 'gnu'])
+  })
+
+  it('so does what is written into its record at the same time', async () => {
+    const key = peerKeyOf('gnu')
+    const record = parseObject(table.store.get(key)?.value)
+    const between = [putJson(key, { ...record, zone: 'attic' })]
+    const commit: TrustDeps['commit'] = async (transaction) => {
+      if (between.length > 0) await table.commit(withOwnRevision({ conditions: [], writes: between.splice(0) }))
+      return table.commit(transaction)
+    }
+    await changeTrust(deps({ commit }), 'gnu', true)
+    deepStrictEqual(parseObject(table.store.get(key)?.value), { ...record, role: 'peer', zone: 'attic' })
   })
 
   it('a peer that becomes a guest has others vote in its place first, and its key goes', async () => {
@@ -78,7 +91,7 @@ describe('peer / joining / trust', () => {
 
   it('nothing is undone of a change of which nobody knows whether it was agreed', async () => {
     let late: Transaction | undefined
-    const commit: TrustDeps['commit'] = (transaction) => {
+    const commit: TrustDeps['commit'] = async (transaction) => {
       // Agreed after the answer was given up, but before anything that is written then.
       if (late !== undefined) void table.commit(late)
       late = transaction.writes.some(({ kind, key }) => kind === 'delete' && key === dataKeyKeyOf('bee')) ? transaction : undefined
