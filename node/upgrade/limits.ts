@@ -11,6 +11,8 @@ export const upgradeCommitMs = 5_000
 export const rebootMostMs = 15 * 60_000
 /** Between a machine's return and the next turn: its Pods start, and it catches up. */
 export const rebootSettleMs = 60_000
+/** The leader waits this long before its own turn: the others look seldom, and may not yet have said that they ask too. */
+export const rebootLeaderWaitMs = 3 * looksWithoutWish * upgradeLookMs
 /** No machine has another turn sooner, whatever its system asks: less than a day, so that a daily window is not missed. */
 export const rebootPauseMs = 20 * 3_600_000
 /** From this feature level on every peer that may lead knows turns to reboot, and keeps upgrades apart from them. */

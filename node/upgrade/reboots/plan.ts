@@ -1,7 +1,7 @@
 // Decides whose turn it is to reboot: one machine at a time, never during an upgrade, only while the others keep their majority and disruption
 // budgets allow it, and the next one only when the last is back. Pure: the leader has the answer agreed, and any other that leads goes on from it.
 import type { PeerId } from '../../../protocol/base/ids.ts'
-import { rebootMostMs, rebootPauseMs, rebootSettleMs } from '../limits.ts'
+import { rebootLeaderWaitMs, rebootMostMs, rebootPauseMs, rebootSettleMs } from '../limits.ts'
 import { inOrder, type Machine } from '../plan.ts'
 import type { PastTurn, Reboots, Turn } from './records.ts'
 
@@ -40,7 +40,7 @@ export function planReboots(before: Reboots, view: RebootView): Reboots {
   const past = Object.fromEntries(Object.entries(before.past).filter(isKept))
   const holder = machines.find(({ peer }) => peer === before.turn?.peer)
   // A machine that was removed has its turn no more.
-  if (before.turn === undefined || holder === undefined) return noted(past, choose(past, view), view)
+  if (before.turn === undefined || holder === undefined) return begin(past, before.leaderNextMs ?? nowMs, view)
   const next = goOn(before.turn, holder, view)
   if (next === undefined || 'stage' in next) return noted(past, next, view)
   return noted({ ...past, [holder.peer]: next }, undefined, view)
@@ -69,10 +69,15 @@ function goOn(turn: Turn, machine: Machine, view: RebootView): Turn | PastTurn |
   }
 }
 
-function choose(past: Reboots['past'], view: RebootView): Turn | undefined {
-  const [next] = view.machines.filter((machine) => machine.report?.reboot !== undefined && hindrance(machine, past, view) === undefined).toSorted(inOrder)
+/** The record when nobody has the turn. */
+function begin(past: Reboots['past'], leaderNextMs: number, view: RebootView): Reboots {
+  const { machines, nowMs } = view
+  const [next] = machines.filter((machine) => machine.report?.reboot !== undefined && hindrance(machine, past, view) === undefined).toSorted(inOrder)
   const bootId = next?.report?.reboot?.bootId
-  return next === undefined || bootId === undefined ? undefined : { peer: next.peer, bootId, stage: 'draining', sinceMs: view.nowMs }
+  if (next === undefined || bootId === undefined) return noted(past, undefined, view)
+  const mayOthersAsk = machines.some((machine) => machine !== next && past[machine.peer] === undefined)
+  if (next.leads && mayOthersAsk && !hasPassed(rebootLeaderWaitMs, leaderNextMs, nowMs)) return { ...noted(past, undefined, view), leaderNextMs }
+  return noted(past, { peer: next.peer, bootId, stage: 'draining', sinceMs: nowMs }, view)
 }
 
 /** Why a machine that asks for a turn does not get one, though nobody has it. */

@@ -37,6 +37,8 @@ export interface PastTurn {
 export interface Reboots {
   readonly version: 1
   readonly turn?: Turn
+  /** Since when the leader is the only one that could have the turn, while it waits whether others ask. */
+  readonly leaderNextMs?: number
   readonly past: { readonly [peer: PeerId]: PastTurn }
   /** For people, by the names of machines: what each does or waits for. */
   readonly notes: { readonly [name: string]: string }
@@ -68,5 +70,7 @@ export function readReboots(store: Pick<StateReader, 'get'>): Reboots {
   const turn = turnRecord(value?.['turn'])
   const past = fields(value?.['past']).map(([peer, each]) => [peer, { endedMs: isObject(each) ? Number(each['endedMs']) : 0, ...failureIn(each) }] as const)
   const notes = fields(value?.['notes']).map(([name, note]) => [name, String(note)] as const)
-  return { version: 1, ...(turn === undefined ? {} : { turn }), past: Object.fromEntries(past), notes: Object.fromEntries(notes) }
+  const leaderNextMs = value?.['leaderNextMs']
+  const waiting = typeof leaderNextMs === 'number' ? { leaderNextMs } : {}
+  return { version: 1, ...(turn === undefined ? {} : { turn }), ...waiting, past: Object.fromEntries(past), notes: Object.fromEntries(notes) }
 }

@@ -122,6 +122,13 @@ describe('upgrade / reboots / conductor', () => {
     equal(fleet.agreed.commits, commits)
   })
 
+  it('the leader is last also if it is the first to notice that its system asks', async () => {
+    const fleet = new Fleet(8)
+    await fleet.upgraders.get('a')?.look()
+    await fleet.run(70)
+    deepEqual(fleet.happened, ['b', 'c', 'a'].map(alone))
+  })
+
   it('a budget that allows nothing holds up its machine alone', async () => {
     const fleet = new Fleet(8)
     fleet.guard(0, true)
@@ -166,7 +173,7 @@ describe('upgrade / reboots / conductor', () => {
 
   it('reads the record of version 1', async () => {
     const fleet = new Fleet(8)
-    const stored = '{"version":1,"turn":{"peer":"b","bootId":"x","stage":"rebooting","sinceMs":5},"past":{"c":{"endedMs":3,"failure":"no"}},"notes":{"b":"it reboots"}}'
+    const stored = '{"version":1,"turn":{"peer":"b","bootId":"x","stage":"rebooting","sinceMs":5},"leaderNextMs":4,"past":{"c":{"endedMs":3,"failure":"no"}},"notes":{"b":"it reboots"}}'
     await fleet.agreed.commit({ conditions: [], writes: [putJson('/shoal/upgrade/reboots', JSON.parse(stored))] })
     deepEqual(readReboots(fleet.agreed.store), JSON.parse(stored))
   })
