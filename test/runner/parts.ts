@@ -44,7 +44,7 @@ const containerd2: Job = {
 /** Peers in one process that have to wait for long, as for a server that falls silent. */
 const waiting: Job = { name: 'waiting', command: `${asRoot} mocha --parallel --jobs 3 'test/node/**/*.long.test.ts'`, cores: 2 * clusterCores }
 
-const downloading = ['installed', 'packed', 'policies', 'packaged-machines']
+const downloading = ['installed', 'packed', 'policies', 'packaged-machines', 'reboot-turns.long']
 
 /** A job for each test file in a folder of test/e2e. Those named in `longest` come first, so that no long one runs alone at the end. */
 function clusterJobs(folder: string, longest: readonly string[]): readonly Job[] {

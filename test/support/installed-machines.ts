@@ -22,7 +22,7 @@ done
 exec env PATH=/usr/bin:/bin hostname "$@"
 `
 
-/** As much of systemd as `shoal install` asks of it. */
+/** As much of systemd as `shoal install` and the daemon ask of it. A reboot is only noted: the test carries it out. */
 const systemctl = `#!/bin/sh
 ends() { grep -c '^daemon ended' /var/log/supervisor.log || true; }
 daemon() { for process in /proc/[0-9]*; do tr '\\0' ' ' < $process/cmdline | grep -qE '/node/[a-z]+\\.[jt]s daemon ' && echo \${process#/proc/}; done 2> /dev/null; }
@@ -34,6 +34,7 @@ case $1 in
     done
     sleep 0.2
     ends > /run/ends-before ;;
+  reboot) echo asked >> /var/log/reboots ;;
   show) case "$*" in *NRestarts*) echo $(($(ends) - $(cat /run/ends-before))) ;; *) echo ActiveState=active ;; esac ;;
 esac
 `
