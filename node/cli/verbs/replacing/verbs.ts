@@ -29,7 +29,7 @@ const siblingsOf = (context: CliContext, flags: Flags, { siblings }: ClaimReport
 /** The very copy that was shown, also if a newer one comes meanwhile. */
 const wishOf = (report: ClaimReport, choice: Choice): Wish => ({ report, source: choice.kind === 'copy' ? choice.instant.id : choice.volume.metadata.name ?? '' })
 
-export const volumeCopiesVerb: Verb = {
+const volumeCopiesVerb: Verb = {
   usage: 'volume copies <claim>',
   summary: 'the copies of a claim, and its volumes that are set aside',
   flags: [['--json', 'as JSON'], ...targetFlags],
@@ -44,7 +44,7 @@ export const volumeCopiesVerb: Verb = {
   },
 }
 
-export const volumeRecoverVerb: Verb = {
+const volumeRecoverVerb: Verb = {
   usage: 'volume recover <claim>',
   summary: 'start a claim from its newest copy, or a chosen one; the volume that it has is set aside',
   flags: [['--from <name>', 'a copy, or a volume that is set aside, as `shoal volume copies` names them'], toFlag, yesFlag, ...targetFlags],
@@ -73,7 +73,7 @@ export const volumeRecoverVerb: Verb = {
   },
 }
 
-export const volumeMoveVerb: Verb = {
+const volumeMoveVerb: Verb = {
   usage: 'volume move <claim>',
   summary: 'move the volume of a claim to another peer, with all its data; its Pods stop only for the last changes',
   flags: [toFlag, yesFlag, ...targetFlags],
@@ -89,7 +89,7 @@ export const volumeMoveVerb: Verb = {
   },
 }
 
-export const volumeCancelVerb: Verb = {
+const volumeCancelVerb: Verb = {
   usage: 'volume cancel <claim>',
   summary: 'end a move or a recovery that has not finished; the claim keeps its volume',
   flags: targetFlags,
@@ -102,7 +102,7 @@ export const volumeCancelVerb: Verb = {
   },
 }
 
-export const volumeDiscardVerb: Verb = {
+const volumeDiscardVerb: Verb = {
   usage: 'volume discard <volume>',
   summary: 'delete a volume that is set aside, with its data and its copies',
   flags: [yesFlag, ...targetFlags],
