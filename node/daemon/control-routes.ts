@@ -14,6 +14,7 @@ import type { Peer } from '../peer/peer.ts'
 import { readPeers } from '../peer/records.ts'
 import { isLastPeer, type RemovalDeps, removePeer } from '../peer/joining/removal.ts'
 import { archiveNames } from '../kubelet/images/archive-names.ts'
+import { lastCopiesAt } from '../objects/volumes/copies/last-copies.ts'
 import type { Journal } from '../store/journal/journal.ts'
 import type { StateStore } from '../store/types.ts'
 import { backupRoutes } from './control/backup-routes.ts'
@@ -38,7 +39,8 @@ import { volumeContentRoutes } from './control/volume-content-routes.ts'
 import { claimsAt, volumeRoutes } from './control/volume-routes.ts'
 import { replacingRoutes } from './volumes/replacing-routes.ts'
 import { deletedVolumeRoutes } from './volumes/deleted-routes.ts'
-import { readVolumes, withVolumes } from './volumes/overview.ts'
+import { peerHoldsLastCopies } from './volumes/errors.ts'
+import { readVolumes, storedVolumes, withVolumes } from './volumes/overview.ts'
 
 /** The parts of a member that the routes use. */
 export interface MemberParts {
@@ -117,13 +119,16 @@ const readyNodes = ({ access }: MemberParts): readonly string[] =>
 /**
  * Takes a peer that is gone out of the API and out of the agreed table, and has the keys replaced that are on its disk. An authority from
  * before its certificates for people were noted goes on: its end would end them all, so people say when. Throws SHOAL_PEER_UNKNOWN,
- * SHOAL_PEER_LIVES, SHOAL_REMOVES_ITSELF.
+ * SHOAL_PEER_LIVES, SHOAL_REMOVES_ITSELF, SHOAL_PEER_HOLDS_LAST_COPIES.
  */
 async function remove(parts: MemberParts, name: string, { isForced, keepsKeys }: { readonly isForced: boolean; readonly keepsKeys: boolean }): Promise<RemovalView> {
   const state = statusOf(parts).peers.find((peer) => peer.name === name)?.state
   if ((state === 'alive' || state === 'suspect') && !isForced) throw peerLives.make({ peer: name })
   // Nobody hears a removed peer, so its Node would stay. The last peer is refused for being the last.
   if (name === parts.name && !isLastPeer(readPeers(parts.store), name)) throw removesItself.make({ peer: name })
+  // One that has left already takes nothing more with it.
+  const claims = isForced || state === undefined ? [] : lastCopiesAt(name, storedVolumes(parts.store), parts.access.nodes())
+  if (claims.length > 0) throw peerHoldsLastCopies.make({ peer: name, claims })
   const held = readHeld(parts.store)
   const rotates = await removePeer(parts.manage, name, keepsKeys ? undefined : { newKeys: parts.peer.keys.notesIssued() })
   await forgetNode(parts.client, name)

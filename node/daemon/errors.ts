@@ -84,7 +84,7 @@ export const volumeInUse = defineError<{ claim: string; pods: readonly string[] 
 export const peerHoldsVolumes = defineError<{ peer: string; claims: readonly string[] }>({
   code: 'SHOAL_PEER_HOLDS_VOLUMES',
   message: ({ peer, claims }) => `${peer} has data that no other peer has: the volumes of ${claims.join(', ')}`,
-  remedy: 'It has not left. These cannot be moved: save or delete them (`shoal volume list`, `kubectl get pv`). Or add --force to leave all the same: what is left stays on its disk, out of reach of all Pods.',
+  remedy: 'It has not left. These cannot be moved: save or delete them (`shoal volume list`, `kubectl get pv`), or go on from a last copy (`shoal volume recover`). Or add --force to leave all the same: what is left stays on its disk, out of reach of all Pods.',
 })
 
 export const peerLives = defineError<{ peer: string }>({

@@ -136,7 +136,7 @@ const leaveTimeoutMs = 3_600_000
 export const leaveVerb: Verb = {
   usage: 'leave',
   summary: 'this peer moves its volumes and Pods to others, hands over and is removed from the cluster',
-  flags: [['--force', 'without moving its volumes, and though it has images that are nowhere else'], ...targetFlags],
+  flags: [['--force', 'without moving its volumes, and though it has images or copies that are nowhere else'], ...targetFlags],
   examples: ['shoal leave'],
   run: async (context, _args, flags) => {
     if (flags['force'] !== true) await moveVolumesOff(context, flags)
@@ -149,7 +149,7 @@ export const leaveVerb: Verb = {
 export const peerRemoveVerb: Verb = {
   usage: 'peer remove <name>',
   summary: 'remove a peer that is gone for good, and replace the keys that are on its disk',
-  flags: [['--force', 'though it is alive; `shoal leave` there is the better way'], ['--keep-keys', 'nobody else can get at its disk: the keys stay as they are'], ...targetFlags],
+  flags: [['--force', 'though it has the last copy of a volume, or is alive; then `shoal leave` there is the better way'], ['--keep-keys', 'nobody else can get at its disk: the keys stay as they are'], ...targetFlags],
   examples: ['shoal peer remove beta'],
   run: async (context, [name = ''], flags) => {
     const query = new URLSearchParams({ ...(flags['force'] === true ? { force: 'true' } : {}), ...(flags['keep-keys'] === true ? { 'keep-keys': 'true' } : {}) })

@@ -12,6 +12,7 @@ import { ageCell } from '../../objects/times.ts'
 import { abandonVolume } from '../../objects/volumes/annotations.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
+import { lastCopiesAt } from '../../objects/volumes/copies/last-copies.ts'
 import { classNameOf, homeOf, isBound } from '../../objects/volumes/matching.ts'
 import { volumeStatusOf } from '../../objects/volumes/overview.ts'
 import { isSetAside, moving } from '../../objects/volumes/replacing/annotations.ts'
@@ -67,9 +68,9 @@ async function summaries({ client, clock }: VolumeParts): Promise<{ readonly vol
   }
 }
 
-/** The claims, `namespace/name`, whose data lies on this Node alone, sorted; of a volume that no claim has, its own name. */
+/** The claims, `namespace/name`, whose data lies on this Node alone, sorted; of a volume that no claim has, its own name. Then the last copies that it holds. */
 export async function claimsAt(client: Client, node: string): Promise<readonly string[]> {
-  const [volumes, claims] = await Promise.all([client.resource(volumeType).list(), client.resource(claimType).list()])
+  const [volumes, claims, nodes] = await Promise.all([client.resource(volumeType).list(), client.resource(claimType).list(), client.resource(nodeType).list()])
   const named = new Set(claims.items.map(({ spec }) => spec?.volumeName))
   // What a move has left behind is deleted in a moment.
   const isLeftOver = ({ metadata }: PersistentVolume): boolean => metadata.annotations?.[moving] !== undefined && !named.has(metadata.name)
@@ -81,7 +82,7 @@ export async function claimsAt(client: Client, node: string): Promise<readonly s
     if (isSetAside(volume)) return `${volume.metadata.name} (set aside)`
     return reference === undefined ? volume.metadata.name ?? '' : `${reference.namespace ?? ''}/${reference.name ?? ''}`
   }
-  return here.map(nameOf).sort()
+  return [...here.map(nameOf).sort(), ...lastCopiesAt(node, volumes.items, nodes.items)]
 }
 
 /** Notes on the claim that its volume is given up. Throws noSuchClaim, noLocalVolume or volumePeerLives. */

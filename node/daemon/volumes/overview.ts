@@ -15,12 +15,16 @@ export interface OverviewParts {
   readonly clock: Pick<Clock, 'wallMs'>
 }
 
+/** All PersistentVolumes. */
+export function storedVolumes(store: OverviewParts['store']): readonly PersistentVolume[] {
+  const decoder = new TextDecoder()
+  return store.range('/registry/core/persistentvolumes/').items.map(({ value }): PersistentVolume => JSON.parse(decoder.decode(value)))
+}
+
 /** Undefined in a cluster that has no volumes and keeps none. */
 export async function readVolumes({ store, access, clock }: OverviewParts): Promise<VolumesStatus | undefined> {
   const { volumesStatusOf } = await import('../../objects/volumes/overview.ts')
-  const decoder = new TextDecoder()
-  const volumes = store.range('/registry/core/persistentvolumes/').items.map(({ value }): PersistentVolume => JSON.parse(decoder.decode(value)))
-  const status = volumesStatusOf(volumes, access.nodes(), clock.wallMs())
+  const status = volumesStatusOf(storedVolumes(store), access.nodes(), clock.wallMs())
   return status.used.length + status.setAside.length + status.deleted.length === 0 ? undefined : status
 }
 

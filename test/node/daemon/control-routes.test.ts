@@ -3,6 +3,7 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { createReadStream, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import { silentLogger } from '../../../node/base/logger.ts'
 import type { ClusterStatus } from '../../../node/base/control.ts'
 import { createClient } from '../../../node/client/client.ts'
@@ -13,10 +14,12 @@ import { type MemberParts, memberRoutes } from '../../../node/daemon/control-rou
 import type { ControlRoutes } from '../../../node/daemon/control/control-server.ts'
 import { alreadyMember, peerLives, removesItself } from '../../../node/daemon/errors.ts'
 import { invitationUnknown } from '../../../node/identity/errors.ts'
+import { putJson, readPeers } from '../../../node/peer/records.ts'
 import { agreedLevel } from '../../../node/peer/writes/feature-levels.ts'
 import { lastPeer, peerUnknown } from '../../../node/peer/errors.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { ask } from '../../support/control-call.ts'
+import { copiedVolume, makeAssignment, makeRepository, makeSnapshot } from '../../support/copies/fixtures.ts'
 import { dockerManifest, writeImageArchive } from '../../support/image-archive.ts'
 import { eventually } from '../../support/eventually.ts'
 import { FakeApi } from '../../support/fake-api.ts'
@@ -100,6 +103,19 @@ describe('daemon / control routes / member', () => {
     await eventually('bee knows', () => peer.removed())
     await ask(memberRoutes({ ...parts, store, peer, name: 'bee' }), 'POST /leave')
     equal(left, 1)
+  })
+
+  it('removes a peer that is gone with the last copy of a lost volume only when forced', async () => {
+    await cluster.join('cat', 'ant', 'guest')
+    await eventually('ant knows cat', () => parts.peer.members.members().some(({ name }) => name === 'cat'))
+    const dead = parts.peer.members.members().map((member) => (member.name === 'cat' ? { ...member, state: 'dead' as const } : member))
+    const seen = mock.method(parts.peer.members, 'members', () => dead)
+    const volume = copiedVolume({ home: 'lost', assignment: makeAssignment(), record: { repositories: [makeRepository('cat', [makeSnapshot(1)])] } })
+    await parts.manage.commit({ conditions: [], writes: [putJson('/registry/core/persistentvolumes/v', volume)] }, 5_000)
+    await rejects(ask(routes, 'DELETE /peers/*', { argument: 'cat' }), /cat has data that no other peer has: default\/data \(its last copy\)/)
+    seen.mock.restore()
+    await ask(routes, 'DELETE /peers/*', { argument: 'cat', query: 'force=true' })
+    deepEqual(readPeers(parts.store).map(({ name }) => name), ['ant'])
   })
 
   it('says which peers did not take an image, and why', async () => {

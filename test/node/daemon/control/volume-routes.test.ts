@@ -4,6 +4,9 @@ import { createClient } from '../../../../node/client/client.ts'
 import { claimsAt, summaryOf, volumeRoutes } from '../../../../node/daemon/control/volume-routes.ts'
 import { noLocalVolume, noSuchClaim, volumePeerLives } from '../../../../node/daemon/errors.ts'
 import type { PersistentVolumeClaim } from '../../../../node/objects/generated/core-v1.ts'
+import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
+import { bucketHolder } from '../../../../node/objects/volumes/copies/names.ts'
+import { copiedVolume, makeAssignment, makeRepository, makeSnapshot } from '../../../support/copies/fixtures.ts'
 import { FakeApi } from '../../../support/fake-api.ts'
 import { makeClaim, makeNode, makeUser, makeVolume, onNode } from '../../../support/volume-fixtures.ts'
 
@@ -31,6 +34,23 @@ describe('daemon / volume routes', () => {
     api.put('/api/v1/namespaces/default/persistentvolumeclaims', makeClaim({ volumeName: 'v' }, { ownerReferences: ofPod }))
     api.put('/api/v1/persistentvolumes', makeVolume('old', { nodeAffinity: onNode('n1') }, { annotations: { 'shoal.dev/set-aside': '2026-01-01T00:00:00Z' } }))
     deepEqual(await claimsAt(client, 'n1'), ['kept', 'old (set aside)'])
+  })
+
+  it('names a last copy, of a volume whose peer is lost or that is set aside', async () => {
+    const at = (holder: string, damage?: string) => makeRepository(holder, [makeSnapshot(1)], { damage })
+    const namedAtB = (home: string, repositories: readonly ReturnType<typeof at>[], annotations = {}): Promise<readonly string[]> => {
+      const api = new FakeApi()
+      for (const name of ['a', 'b', 'c', 'away']) api.put('/api/v1/nodes', makeNode(name, { gone: name === 'away' }))
+      api.put('/api/v1/persistentvolumes', copiedVolume({ home, assignment: makeAssignment(), record: { repositories }, annotations }))
+      return claimsAt(createClient(api), 'b')
+    }
+    const last = ['default/data (its last copy)']
+    deepEqual(await namedAtB('away', [at('b')]), last)
+    deepEqual(await namedAtB('removed', [at('b'), at('c', 'a pack is missing'), at('away'), at('left')]), last)
+    deepEqual(await namedAtB('a', [at('b')], { 'shoal.dev/set-aside': '2026-01-01T00:00:00Z' }), ['default/data (the last copy of v, which is set aside)'])
+    deepEqual(await namedAtB('a', [], fillingFrom([{ ...makeSnapshot(1), holder: 'b', repository: at('b').name }])), last)
+    deepEqual(await namedAtB('a', [at('b')]), [])
+    for (const other of ['c', bucketHolder]) deepEqual(await namedAtB('away', [at('b'), at(other)]), [])
   })
 
   it('gives up the volume of a peer that is gone, and of a living one only when forced', async () => {
