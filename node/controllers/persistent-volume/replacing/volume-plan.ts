@@ -33,8 +33,10 @@ export function planLeftVolume(view: LeftVolumeView): ReplacingPlan | undefined 
   if (claim !== undefined && claim.spec?.volumeName === name) return planOwned(view, claim)
   if (deletionTimestamp !== undefined || isSetAside(volume)) return undefined
   if (annotations[replaces] !== undefined) {
-    const progress = claim === undefined ? undefined : runningOf(claim)
-    return claim !== undefined && progress !== undefined && successorName(claim, progress) === name ? {} : { step: { kind: 'discard', volume } }
+    // A claim that is gone may have had it in its last moment. Then it goes as any other volume, and `shoal undo` finds its folder.
+    if (claim === undefined) return opening(view) ?? { step: { kind: 'discard', volume } }
+    const progress = runningOf(claim)
+    return progress !== undefined && successorName(claim, progress) === name ? {} : { step: { kind: 'discard', volume } }
   }
   const isMoved = annotations[moving] !== undefined && claim !== undefined && claim.spec?.volumeName === annotations[replacedBy]
   if (isMoved) return { step: { kind: 'discard', volume } }
@@ -46,16 +48,20 @@ export function planLeftVolume(view: LeftVolumeView): ReplacingPlan | undefined 
   return isAbandoned ? { step: { kind: 'volume', volume, annotations: { ...aside, [claimToRemake]: null }, claimUid: named.metadata.uid } } : undefined
 }
 
-function planOwned({ volume, nowMs }: LeftVolumeView, claim: PersistentVolumeClaim): ReplacingPlan | undefined {
-  const { annotations = {} } = volume.metadata
-  const writing = (changes: AnnotationPatch): ReplacingPlan => ({ step: { kind: 'volume', volume, annotations: changes } })
+function planOwned(view: LeftVolumeView, claim: PersistentVolumeClaim): ReplacingPlan | undefined {
+  const { volume } = view
+  const writing = (annotations: AnnotationPatch): ReplacingPlan => ({ step: { kind: 'volume', volume, annotations } })
   if (isSetAside(volume)) return writing({ [setAside]: null })
-  const answer = annotations[replaces] === undefined ? undefined : fillingOf(volume)
-  if (answer?.state === 'filled') {
-    return writing({ ...fillingFrom(usefulSources(volume, answer.copy)), [replaces]: null, [filling]: null, [copiedAt]: timestamp(nowMs) })
-  }
-  const isMarked = annotations[replacedBy] !== undefined || moveRequestOf(volume) !== undefined
-  return isMarked && runningOf(claim) === undefined ? writing(noMarks) : undefined
+  const isMarked = volume.metadata.annotations?.[replacedBy] !== undefined || moveRequestOf(volume) !== undefined
+  return opening(view) ?? (isMarked && runningOf(claim) === undefined ? writing(noMarks) : undefined)
+}
+
+/** Opens a new volume to Pods; undefined unless it is one, and filled. */
+function opening({ volume, nowMs }: LeftVolumeView): ReplacingPlan | undefined {
+  const answer = volume.metadata.annotations?.[replaces] === undefined ? undefined : fillingOf(volume)
+  if (answer?.state !== 'filled') return undefined
+  const annotations = { ...fillingFrom(usefulSources(volume, answer.copy)), [replaces]: null, [filling]: null, [copiedAt]: timestamp(nowMs) }
+  return { step: { kind: 'volume', volume, annotations } }
 }
 
 /** Neither newer ones, which could not be read, nor those that would be lost together with the volume. */

@@ -5,8 +5,9 @@ import { persistentVolumeClaims, pods } from '../../../../../node/client/resourc
 import { moveRequestOf } from '../../../../../node/controllers/persistent-volume/replacing/move.ts'
 import type { Pod } from '../../../../../node/objects/generated/core-v1.ts'
 import { answersTo } from '../../../../../node/objects/volumes/copies/copies.ts'
+import { notKeptAnnotation } from '../../../../../node/objects/volumes/deleted.ts'
 import { homeOf } from '../../../../../node/objects/volumes/matching.ts'
-import { replacedBy } from '../../../../../node/objects/volumes/replacing/annotations.ts'
+import { replacedBy, replaces, whyClosed } from '../../../../../node/objects/volumes/replacing/annotations.ts'
 import { claimInstants } from '../../../../../node/objects/volumes/replacing/choices.ts'
 import { asking, notAsking } from '../../../../../node/objects/volumes/replacing/request.ts'
 import { World } from './world.ts'
@@ -114,6 +115,24 @@ describe('controllers / persistent volume / replacing / move', () => {
     await client.resource(persistentVolumeClaims).patch('data-db-0', 'default', { metadata: { finalizers: ['kubernetes.io/pvc-protection'] } })
     await client.resource(persistentVolumeClaims).delete('data-db-0', 'default')
     await world.until('the Pod is free to go', () => world.pod()?.metadata.finalizers?.length === 0)
+  })
+
+  it('a claim that is deleted right after it has got its new volume leaves that as any other, for undo', async () => {
+    world = await World.of(['b'])
+    const { api } = world.plane
+    const old = world.claim().spec?.volumeName
+    await world.ask('current')
+    for (let step = 0; step < 200 && world.claim().spec?.volumeName === old; step++) await world.step({ diesAfter: 1 })
+    const { name, annotations } = world.volume().metadata
+    assert.equal(annotations?.[replaces], old)
+    api.remove('/apis/apps/v1/namespaces/default/statefulsets/db')
+    if (world.pod() !== undefined) api.remove('/api/v1/namespaces/default/pods/db-0')
+    api.remove('/api/v1/namespaces/default/persistentvolumeclaims/data-db-0')
+    await world.plane.start()
+    await world.plane.run()
+    const left = world.volumes().find(({ metadata }) => metadata.name === name)
+    assert.ok(left?.metadata.deletionTimestamp !== undefined)
+    assert.deepEqual([left.metadata.annotations?.[notKeptAnnotation], whyClosed(left)], [undefined, undefined])
   })
 
   it('a Pod that was sent to the old peer at the last moment is replaced', async () => {
