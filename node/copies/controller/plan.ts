@@ -2,6 +2,7 @@
 import { timestamp } from '../../base/clock.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import type { StorageClass } from '../../objects/generated/storage-v1.ts'
+import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { timeMs } from '../../objects/times.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { assignmentAnnotation, assignmentOf, type CopyAssignment } from '../../objects/volumes/copies/assignment.ts'
@@ -105,6 +106,9 @@ export function planAssignment(view: AssignmentView): AssignmentPlan {
   const settings = settingsIn(ofClass, claim.metadata.annotations)
   const requests = requestsOf(volume).filter(({ to }) => to !== homeOf(volume))
   const sources = needsSources(view, settings) ? {} : { [fillAnnotation]: null }
+  // Copies that are turned off stay within reach while they are all that there is.
+  const isAtHome = view.nodes.some((node) => node.metadata.name === homeOf(volume) && !isUnreachable(node))
+  if (settings === undefined && before?.everyMs !== undefined && !isAtHome) return { kind: 'nothing' }
   if (settings === undefined && requests.length === 0) return annotating(volume, { ...sources, [assignmentAnnotation]: null, [recordAnnotation]: null })
   if (key === undefined) return { kind: 'key' }
   // A hook is for requested copies as well.

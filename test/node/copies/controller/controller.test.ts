@@ -14,7 +14,7 @@ import { holderFailed } from '../../../../node/copies/errors.ts'
 import { FolderFiles } from '../../../../node/copies/repository/folder-files.ts'
 import type { PersistentVolume, Secret } from '../../../../node/objects/generated/core-v1.ts'
 import { assignmentAnnotation, assignmentOf, type CopyAssignment } from '../../../../node/objects/volumes/copies/assignment.ts'
-import { fillingFrom, sourcesOf } from '../../../../node/objects/volumes/copies/copies.ts'
+import { copiesOf, fillingFrom, sourcesOf } from '../../../../node/objects/volumes/copies/copies.ts'
 import { bucketHolder, keySecretName } from '../../../../node/objects/volumes/copies/names.ts'
 import { type CopyRecord, recordAnnotation } from '../../../../node/objects/volumes/copies/record.ts'
 import { requesting } from '../../../../node/objects/volumes/copies/requests.ts'
@@ -194,6 +194,29 @@ describe('copies / controller', () => {
     held.set('c', away)
     await pass(hourMs)
     deepEqual([away.size, keys().length], [0, 0])
+  })
+
+  it('forgets copies that are turned off at once, and removes their files after three days', async () => {
+    await annotateClaim({ 'shoal.dev/copies': '1' })
+    const name = `${assignment().key}-1-0`
+    await record({ repositories: [makeRepository('b', [makeSnapshot(5)], { name })] })
+    held.set('b', new Set([name]))
+    await annotateClaim({ 'shoal.dev/copies': null })
+    await pass(2 * dayMs)
+    deepEqual([copiesOf(volume()).length, held.get('b')?.size], [0, 1])
+    await pass(dayMs)
+    equal(held.get('b')?.size, 0)
+  })
+
+  it('keeps copies that are turned off for as long as the peer of their volume is gone', async () => {
+    await annotateClaim({ 'shoal.dev/copies': '1' })
+    await record({ repositories: [makeRepository('b', [makeSnapshot(5)], { name: `${assignment().key}-1-0` })] })
+    api.remove('/api/v1/nodes/a')
+    await annotateClaim({ 'shoal.dev/copies': null })
+    equal(copiesOf(volume()).length, 1)
+    api.put('/api/v1/nodes', makeNode('a'))
+    await settle()
+    equal(copiesOf(volume()).length, 0)
   })
 
   it('keeps the copies that a volume was filled from until it has its own, and for a week', async () => {
