@@ -5,6 +5,8 @@ const dayMs = 86_400_000
 
 /** So many volumes of one peer are copied at a time; others wait their turn. */
 export const roundsAtOnce = 3
+/** So many of them may bring a holder its first copy, which can take hours. */
+export const firstRoundsAtOnce = roundsAtOnce - 1
 /** More volumes than this that wait at once are looked at when the others are done. */
 export const roundsCapacity = 10_000
 /** After a failed round the next attempt follows so soon; the pause doubles up to the second time, and is never longer than the interval. */

@@ -6,8 +6,8 @@ import { assignmentOf, type CopyAssignment, receiversOf } from '../../objects/vo
 import { isToBeFilled } from '../../objects/volumes/copies/copies.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { isToBeCopied } from '../../objects/volumes/snapshots.ts'
-import { retryFirstMs, retryMostMs, roundsAtOnce, roundsCapacity } from '../limits.ts'
-import { type Attempt, planRound, type RoundPlan } from './plan.ts'
+import { firstRoundsAtOnce, retryFirstMs, retryMostMs, roundsAtOnce, roundsCapacity } from '../limits.ts'
+import { type Attempt, isFirst, planRound, type RoundPlan } from './plan.ts'
 import { isCopiedOften, Round } from './round.ts'
 import type { Learnt, RoundDeps } from './types.ts'
 
@@ -29,6 +29,9 @@ export class Copier {
   readonly #deps: CopierDeps
   readonly #queue: WorkQueue
   readonly #memories = new Map<string, Memory>()
+  /** The volumes whose running rounds have a first copy, and those that were planned while no further one could begin. */
+  readonly #firsts = new Set<string>()
+  readonly #deferred = new Set<string>()
 
   constructor(deps: CopierDeps) {
     this.#deps = deps
@@ -75,8 +78,11 @@ export class Copier {
     if (!isCopiedOften(assigned)) await instants.forget(name)
     const memory: Memory = this.#memories.get(name) ?? { attempts: new Map(), learnt: new Map() }
     this.#memories.set(name, memory)
-    const planFor = (volume: PersistentVolume, assignment: CopyAssignment): RoundPlan =>
-      planRound({ volume, assignment, attempts: memory.attempts, bootMs: clock.bootMs(), wallMs: clock.wallMs() })
+    const planFor = (volume: PersistentVolume, assignment: CopyAssignment): RoundPlan => {
+      const defersFirst = this.#firsts.size >= firstRoundsAtOnce
+      if (defersFirst) this.#deferred.add(name)
+      return planRound({ volume, assignment, attempts: memory.attempts, bootMs: clock.bootMs(), wallMs: clock.wallMs(), defersFirst })
+    }
     const seeming = planFor(known, assigned)
     if ('waitMs' in seeming) return { againAfterMs: seeming.waitMs }
     // A machine that returns may not know yet that another has taken its place, or what its own last round has written. A guest may list its volumes, not get them.
@@ -87,14 +93,21 @@ export class Copier {
     if ('waitMs' in plan) return { againAfterMs: plan.waitMs }
     const begunMs = clock.bootMs()
     const running = memory.running = new AbortController()
+    if (plan.deliveries.some((delivery) => isFirst(delivery, volume))) this.#firsts.add(name)
     try {
       await new Round(this.#deps, { volume, assignment, ...plan, learnt: memory.learnt, signal: AbortSignal.any([stopping, running.signal]) }).run()
     } finally {
       // Also ends what is still on its way to a holder that has failed.
       running.abort()
+      if (this.#firsts.delete(name)) this.#resumeDeferred()
     }
     for (const { holder } of plan.deliveries) memory.attempts.set(holder, { begunMs, endedMs: clock.bootMs() })
     return { againAfterMs: 0 }
+  }
+
+  #resumeDeferred(): void {
+    for (const name of this.#deferred) this.#queue.add(name)
+    this.#deferred.clear()
   }
 
   async #forget(name: string, volume: PersistentVolume | undefined): Promise<WorkResult> {

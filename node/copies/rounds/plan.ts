@@ -29,6 +29,8 @@ export interface RoundView {
   readonly attempts: ReadonlyMap<string, Attempt>
   readonly bootMs: number
   readonly wallMs: number
+  /** Enough first copies of other volumes are under way: a further one waits, unless Pods were ended for it. */
+  readonly defersFirst?: boolean
 }
 
 /** After a round that was longer than the interval the machine rests for this share of it. */
@@ -38,6 +40,14 @@ function deliveryTo(holder: string, { volume, assignment }: RoundView): Delivery
   const waiting = assignment.requests.filter((request) => answersTo(volume, request).length === 0)
   const own = waiting.filter(({ to }) => (to === undefined ? assignment.holders.includes(holder) : to === holder))
   return { holder, tags: own.map(tagOf) }
+}
+
+/** Whether the holder gets all of the volume, and not only what has changed. */
+export const isFirst = ({ holder }: Delivery, volume: PersistentVolume): boolean => (currentAt(repositoriesOf(volume), holder)?.snapshots.length ?? 0) === 0
+
+function isDeferred(delivery: Delivery, { volume, assignment, defersFirst }: RoundView): boolean {
+  const isAwaited = assignment.requests.some((request) => request.isLast === true && delivery.tags.includes(tagOf(request)))
+  return defersFirst === true && isFirst(delivery, volume) && !isAwaited
 }
 
 function dueInMs({ holder, tags }: Delivery, { volume, assignment, attempts, bootMs, wallMs }: RoundView): number {
@@ -61,7 +71,7 @@ function dueInMs({ holder, tags }: Delivery, { volume, assignment, attempts, boo
 
 /** What to do now. */
 export function planRound(view: RoundView): RoundPlan {
-  const all = receiversOf(view.assignment).map((holder) => deliveryTo(holder, view))
+  const all = receiversOf(view.assignment).map((holder) => deliveryTo(holder, view)).filter((delivery) => !isDeferred(delivery, view))
   const due = all.filter((delivery) => dueInMs(delivery, view) <= 0)
   if (due.length === 0) {
     const waitMs = Math.min(...all.map((delivery) => dueInMs(delivery, view)))
