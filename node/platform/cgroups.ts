@@ -92,3 +92,14 @@ export async function setCgroupBounds(group: string, bounds: CgroupBounds, abili
     await writeFile(path, bounds[bound] === Infinity ? none : String(bounds[bound]), { flag: 'r+' })
   }
 }
+
+/** Thaws a group of version 1 and all below it: there a frozen process does not end, not even by SIGKILL. */
+export async function thawCgroups(group: string): Promise<void> {
+  const folder = join(root, 'freezer', group)
+  // Groups go while they are walked.
+  const gone = ['ENOENT', 'ENODEV']
+  const entries = await readdir(folder, { withFileTypes: true }).catch(expecting(gone, undefined))
+  if (entries === undefined) return
+  await writeFile(join(folder, 'freezer.state'), 'THAWED', { flag: 'r+' }).catch(expecting(gone, undefined))
+  for (const entry of entries) if (entry.isDirectory()) await thawCgroups(join(group, entry.name))
+}

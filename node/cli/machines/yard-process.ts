@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { required } from '../../../protocol/base/assert.ts'
-import { removeCgroup } from '../../platform/cgroups.ts'
+import { removeCgroup, thawCgroups } from '../../platform/cgroups.ts'
 import { childrenOf, commandLine, hasEnded, killProcess } from '../../platform/process-table.ts'
 import { controlRequest } from '../control-client.ts'
 import { namespacesForbidden, yardFailed } from '../errors.ts'
@@ -111,7 +111,12 @@ async function endProcesses(home: string): Promise<void> {
   // Seen before the kill: `unshare` may be gone while the namespace that it made is still being emptied.
   const doomed = new Set([...(top === undefined ? [] : [top, ...childrenOf(top)]), ...strays(home)])
   for (const pid of doomed) killProcess(pid)
-  if (await pollUntil(() => [...doomed].every(hasEnded), { everyMs: pollMs, timeoutMs: goneTimeoutMs })) return
+  const haveEnded = async (): Promise<boolean> => {
+    if ([...doomed].every(hasEnded)) return true
+    await thawCgroups(`/shoal-${yardId(home)}`)
+    return false
+  }
+  if (await pollUntil(haveEnded, { everyMs: pollMs, timeoutMs: goneTimeoutMs })) return
   const living = [...doomed].filter((pid) => !hasEnded(pid))
   throw yardFailed.make({ step: 'end the machines', reason: `${goneTimeoutMs / 1000} s after they were killed the processes ${living.join(', ')} have not ended` })
 }

@@ -4,8 +4,10 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
+import { setTimeout as delay } from 'node:timers/promises'
 import { unreachable } from '../../../protocol/base/assert.ts'
 import { Slots } from '../../base/slots.ts'
+import { thawCgroups } from '../../platform/cgroups.ts'
 import { childrenOf } from '../../platform/process-table.ts'
 import { yardFailed } from '../errors.ts'
 import { pollUntil } from '../polling.ts'
@@ -18,6 +20,9 @@ import { continueProcesses, stopProcesses } from './sleep.ts'
 import { serveTunnels } from './tunnel.ts'
 import { Uplink } from './uplink.ts'
 import { Wiring } from './wiring.ts'
+
+/** While a machine that was killed has not ended. */
+const thawEveryMs = 200
 
 /** One that cannot start ends, and is noticed at once; this is for a machine that is too busy. */
 const bornTimeoutMs = 60_000
@@ -172,7 +177,9 @@ export class Yard {
     const gone = new Promise<void>((resolve) => child.once('exit', () => resolve()))
     if (init === undefined) child.kill('SIGKILL')
     else process.kill(init, 'SIGKILL')
-    await gone
+    // A Pod may stand still for a copy of its volume, and whoever was to thaw it has just died.
+    const isGone = (): Promise<boolean> => Promise.race([gone.then(() => true), delay(thawEveryMs, false)])
+    while (!await isGone()) await thawCgroups(`/shoal-${this.#config.id}/m${machine.number}`)
   }
 
   async #setLink(machine: Machine, up: boolean): Promise<void> {

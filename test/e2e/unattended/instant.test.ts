@@ -124,4 +124,12 @@ describe('e2e / a volume as of one instant', function () {
     match(waiting, /the NFS server "-ofoo" is neither a host name nor an address/)
     deepEqual(cluster.crashes(), [])
   })
+
+  it('a machine of `shoal up` ends if it is killed during the freeze', async () => {
+    await inside('rm -f /run/held; touch /run/hold')
+    await cluster.apply(snapshot('never'))
+    await frozen()
+    await cluster.local.killMachine(peer)
+    equal((await cluster.local.pids()).get(peer)?.pid, undefined)
+  })
 })
