@@ -66,13 +66,13 @@ export function podBounds(pod: Pod): CgroupBounds {
   return { cpuQuota: millis === undefined ? Infinity : cpuQuota(millis), memoryBytes: limitOf('memory') ?? Infinity }
 }
 
-/** The size of an emptyDir in memory: no more than its limit, than that of its Pod, and than all Pods may have. */
-export function memoryFolderBytes(pod: Pod, { emptyDir }: Volume, allocatable: { readonly [name: string]: string }): number {
-  const spec = specOf(pod)
-  const isLimited = ({ resources }: Pick<Container, 'resources'>): boolean => amount(resources?.limits, 'memory') !== undefined
-  const ofPod = isLimited(spec) || [...spec.initContainers ?? [], ...spec.containers].every(isLimited) ? specLimits(spec).get('memory') : undefined
+/**
+ * The size of an emptyDir in memory: no more than its limit, and than all Pods may have. The limit of its Pod is left to the control
+ * group, since a resize may raise it.
+ */
+export function memoryFolderBytes({ emptyDir }: Volume, allocatable: { readonly [name: string]: string }): number {
   const own = emptyDir?.sizeLimit === undefined ? undefined : quantityUnits(quantity(emptyDir.sizeLimit))
-  return Math.min(...[own, ofPod, amountsOf(allocatable).get('memory')].map((bytes) => (bytes === undefined || bytes <= 0 ? Infinity : bytes)))
+  return Math.min(...[own, amountsOf(allocatable).get('memory')].map((bytes) => (bytes === undefined || bytes <= 0 ? Infinity : bytes)))
 }
 
 /** Guaranteed, Burstable or BestEffort. */

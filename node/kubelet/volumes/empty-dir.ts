@@ -30,7 +30,7 @@ async function makeEmpty({ pod, volume }: PodVolume, { allocatable }: VolumeCont
   if (medium !== '' && medium !== 'Memory') throw volumeFailed.make({ volume: volume.name, reason: `an emptyDir in ${medium} is not supported on this node: set medium to Memory, or leave it out` })
   const made = await mkdir(folder, { recursive: true })
   const isToMount = medium === 'Memory' && !(await isMountPoint(folder))
-  if (isToMount) await mountMemory(volume, folder, memoryFolderBytes(pod, volume, allocatable))
+  if (isToMount) await mountMemory(volume, folder, memoryFolderBytes(volume, allocatable))
   // Only while it is new: afterwards its containers decide who may use it.
   if (made !== undefined || isToMount) {
     const group = specOf(pod).securityContext?.fsGroup

@@ -42,10 +42,8 @@ describe('kubelet / spec / resources', () => {
   it('what a node itself needs is killed last, whatever it requests', () => {
     deepEqual(oomScore(makePod({ priorityClassName: 'system-node-critical' }), named('main'), 1024 ** 3), -997)
   })
-  it('an emptyDir in memory is no larger than its limit, that of its Pod, and what Pods may have', () => {
-    const limited = named('a', { resources: { limits: { memory: '500' } } })
-    const size = (spec: object, sizeLimit?: string): number => memoryFolderBytes(makePod(spec), { name: 'v', emptyDir: { medium: 'Memory', sizeLimit } }, { memory: '1000' })
-    deepEqual([size({}), size({}, '0'), size({}, '10'), size({}, '2k')], [1000, 1000, 10, 1000])
-    deepEqual([size({ containers: [limited] }), size({ containers: [limited, named('b')] }), size({ resources: { limits: { memory: '700' } } })], [500, 1000, 700])
+  it('an emptyDir in memory is no larger than its limit and than what Pods may have', () => {
+    const size = (sizeLimit?: string): number => memoryFolderBytes({ name: 'v', emptyDir: { medium: 'Memory', sizeLimit } }, { memory: '1000' })
+    deepEqual([size(), size('0'), size('10'), size('2k')], [1000, 1000, 10, 1000])
   })
 })
