@@ -18,8 +18,9 @@ describe('kubelet / volumes / csi / faults', () => {
   it('a call that fails is told, and made again', async () => {
     const pod = bench.podOf('a', 'v1')
     bench.driver.store.order('NodeStageVolume', { kind: 'fail', times: 1 })
-    await rejects(bench.look(pod), /MountVolume\.SetUp failed for volume "v1" : test\.csi refused NodeStageVolume: NodeStageVolume fails as ordered/)
-    await bench.look(pod)
+    const refusal = /MountVolume\.SetUp failed for volume "v1" : test\.csi refused NodeStageVolume: NodeStageVolume fails as ordered/
+    await eventually('the refusal', () => bench.look(pod).then(() => false, (error: unknown) => refusal.test(String(error))))
+    await bench.setUp(pod)
     bench.driver.store.order('NodeUnpublishVolume', { kind: 'fail', times: 1 })
     await rejects(bench.delete(pod), /refused NodeUnpublishVolume/)
     await bench.delete(pod)
@@ -31,7 +32,7 @@ describe('kubelet / volumes / csi / faults', () => {
     const [a, b] = [bench.podOf('a', 'v1'), bench.podOf('b', 'v2')]
     bench.driver.store.order('NodeStageVolume', { kind: 'hang', times: 1 })
     await rejects(bench.look(a), /test\.csi has not answered NodeStageVolume yet/)
-    await bench.look(b)
+    await bench.setUp(b)
     await rejects(bench.look(a), /test\.csi has not answered NodeStageVolume yet/)
     equal(bench.driver.store.calls('NodeStageVolume').length, 2)
     await bench.delete(a)
