@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ConfigMap, Node, Pod, Service } from '../../node/objects/generated/core-v1.ts'
 import { ranked } from '../../node/objects/services/announcer.ts'
-import { report, TestCluster } from '../support/cluster.ts'
+import { isCreated, report, TestCluster } from '../support/cluster.ts'
 import { eventually } from '../support/eventually.ts'
 
 const examples = join(import.meta.dirname, '../../docs/examples')
@@ -155,7 +155,7 @@ describe('e2e / faults', function () {
     await cluster.local.killMachine(leader)
     await Promise.all([
       eventually('the API at the shared address', async () => (await cluster.kubectlBeside(['get', 'nodes', '--request-timeout=2s'])).status === 0, replacedWithinMs).then(() => report('the API answers at its address again', startMs)),
-      eventually('a write through another peer', async () => (await cluster.kubectl.run(['create', 'configmap', 'after-the-leader', '--request-timeout=5s'])).status === 0, replacedWithinMs).then(() => report('writes again', startMs)),
+      eventually('a write through another peer', async () => isCreated(await cluster.kubectl.run(['create', 'configmap', 'after-the-leader', '--request-timeout=5s'])), replacedWithinMs).then(() => report('writes again', startMs)),
       serves(others, replacedWithinMs).then(() => report('20 requests in a row through each other peer', startMs)),
       eventually('Pods elsewhere', () => readyOn(others, 3), replacedWithinMs).then(() => report('lost Pods Ready elsewhere', startMs)),
     ])
@@ -261,7 +261,7 @@ describe('e2e / faults', function () {
     }, 60_000)
     match(recovered.stdout, /may be lost/i)
     match(recovered.stdout, /went on alone: incarnation \d+/)
-    await eventually('a write', async () => (await cluster.kubectl.run(['create', 'configmap', 'alone', '--request-timeout=5s'])).status === 0, 30_000)
+    await eventually('a write', async () => isCreated(await cluster.kubectl.run(['create', 'configmap', 'alone', '--request-timeout=5s'])), 30_000)
     report('from the loss of two machines to a write after the recovery', lostMs)
     await cluster.kubectl.ok(['get', 'configmap', 'before-the-loss'])
     const now = await onSurvivor()

@@ -25,6 +25,9 @@ export interface CommandResult {
   readonly stderr: string
 }
 
+/** Whether a `kubectl create` that is repeated has made its object: an earlier try may have, after its time was over. */
+export const isCreated = ({ status, stderr }: CommandResult): boolean => status === 0 || stderr.includes('already exists')
+
 /** Whether these tests run as an ordinary user, where no cgroups are. */
 export const rootless = process.getuid?.() !== 0
 

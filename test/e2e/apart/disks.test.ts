@@ -4,7 +4,7 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { freshHome, report, TestCluster } from '../../support/cluster.ts'
+import { isCreated, freshHome, report, TestCluster } from '../../support/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 /** One Pod on one peer, which stays while that peer is away. */
@@ -209,7 +209,7 @@ describe('e2e / disk of a lone peer', function () {
     await eventually('the refusal', () => words.test(cluster.log('peer-1')))
     await eventually('its exit status', async () => /daemon ended with status 1\n/.test(await cluster.inside('peer-1', 'cat', '/var/log/supervisor.log')))
     rmSync(join(cluster.dataDirectory('peer-1'), 'log/problem'))
-    await eventually('a write', async () => (await cluster.kubectl.run(['create', 'configmap', 'after', '--request-timeout=5s'])).status === 0, 40_000)
+    await eventually('a write', async () => isCreated(await cluster.kubectl.run(['create', 'configmap', 'after', '--request-timeout=5s'])), 40_000)
     await cluster.kubectl.ok(['get', 'configmap', 'kept'])
   })
 

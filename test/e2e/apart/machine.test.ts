@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { yardId } from '../../../node/cli/machines/yard-process.ts'
-import { freshHome, report, rootless, run, shoal, TestCluster } from '../../support/cluster.ts'
+import { isCreated, freshHome, report, rootless, run, shoal, TestCluster } from '../../support/cluster.ts'
 import { required } from '../../../protocol/base/assert.ts'
 import { eventually } from '../../support/eventually.ts'
 import { makeVolume, onNode } from '../../support/volume-fixtures.ts'
@@ -198,7 +198,7 @@ wait $!
     const left = await cluster.shoal('leave', '--force', '--data-dir', join(home, 'm2/lib/shoal'))
     equal(left.status, 0, left.stderr)
     await eventually('one peer', async () => (await cluster.local.status('peer-1')).peers.filter((peer) => peer.state !== 'left').length === 1)
-    await eventually('a write with one peer', async () => (await cluster.kubectl.run(['create', 'configmap', 'alone', '--request-timeout=5s'])).status === 0)
+    await eventually('a write with one peer', async () => isCreated(await cluster.kubectl.run(['create', 'configmap', 'alone', '--request-timeout=5s'])))
   })
 
   it('down leaves nothing, though supervisor and containerd of a machine were killed', async () => {

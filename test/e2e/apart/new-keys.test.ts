@@ -44,7 +44,7 @@ describe('e2e / new keys', function () {
     match(recovered.stdout, /signs by new keys/)
     report('recovered with new keys', startMs)
     for (const peer of [name, other]) await cluster.member(peer)
-    await eventually('a write by the kubeconfig of before', async () => (await cluster.kubectlOn(name, ['create', 'configmap', 'after', '--request-timeout=5s'])).status === 0, 40_000)
+    await eventually('a write by the kubeconfig of before', async () => (await cluster.kubectlOn(name, ['annotate', '--overwrite', 'configmap', 'before', 'written=after', '--request-timeout=5s'])).status === 0, 40_000)
     const made = await cluster.shoal('kubeconfig', '--server', `https://${cluster.address(name)}:6443`, ...at)
     equal(made.status, 0, made.stderr)
     cluster.file(`kubeconfig-${name}`, made.stdout)

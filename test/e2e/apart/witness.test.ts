@@ -1,7 +1,7 @@
 // A witness on real machines: the third of two. It votes and keeps a log, but holds no state, runs no Pods and serves no API;
 // with it the cluster goes on when either of the two machines dies.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { report, TestCluster } from '../../support/cluster.ts'
+import { isCreated, report, TestCluster } from '../../support/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 describe('e2e / witness', function () {
@@ -41,7 +41,7 @@ describe('e2e / witness', function () {
     deepEqual(nodes.stdout.trim().split('\n').sort(), ['node/peer-1', 'node/peer-2'])
     const startMs = performance.now()
     await cluster.local.killMachine('peer-1')
-    await eventually('a write without the first machine', async () => (await cluster.kubectlOn('peer-2', ['create', 'configmap', 'after', '--request-timeout=5s'])).status === 0, 30_000)
+    await eventually('a write without the first machine', async () => isCreated(await cluster.kubectlOn('peer-2', ['create', 'configmap', 'after', '--request-timeout=5s'])), 30_000)
     report('writes again, the witness and one machine left', startMs)
     // What status says is told to it twenty times a second; the write was quicker than that.
     await eventually('status to name the new leader', async () => (await cluster.local.status('peer-2')).leader === 'peer-2')

@@ -2,7 +2,7 @@
 // also in a daemon that starts on the full disk, and that all goes on by itself once there is room.
 import { equal, match, ok } from 'node:assert/strict'
 import type { Node } from '../../../node/objects/generated/core-v1.ts'
-import { freshHome, TestCluster } from '../../support/cluster.ts'
+import { isCreated, freshHome, TestCluster } from '../../support/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const patienceMs = 90_000
@@ -46,7 +46,7 @@ describe('e2e / unattended / the full disk of a lone peer', function () {
   const pressure = async (): Promise<string | undefined> =>
     (await cluster.get<Node>('node', name)).status?.conditions?.find(({ type, status }) => type === 'DiskPressure' && status === 'True')?.message
   const takesWrites = (object: string): Promise<unknown> =>
-    eventually('a write', async () => (await cluster.kubectl.run(['create', 'configmap', object])).status === 0, patienceMs)
+    eventually('a write', async () => isCreated(await cluster.kubectl.run(['create', 'configmap', object])), patienceMs)
 
   it('without inodes: says so, starts, and deletes', async () => {
     await cluster.kubectl.ok(['create', 'configmap', 'old'])
