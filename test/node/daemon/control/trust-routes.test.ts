@@ -3,6 +3,7 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import type { ControlRoutes } from '../../../../node/daemon/control/control-server.ts'
 import { trustRoutes } from '../../../../node/daemon/control/trust-routes.ts'
 import { noAgreement, peerUnknown } from '../../../../node/peer/errors.ts'
+import { readPeers } from '../../../../node/peer/records.ts'
 import { agreedLevel } from '../../../../node/peer/writes/feature-levels.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { guestLevel } from '../../../../protocol/message/limits.ts'
@@ -59,6 +60,9 @@ describe('daemon / trust routes / a peer makes itself a guest and gets no answer
     const { store } = await cluster.init('ant')
     await cluster.join('bee', 'ant')
     await eventually('guests are known', () => agreedLevel(store) >= guestLevel, 20_000)
+    // A change of trust holds only for the record that it has read, and a new peer writes its addresses there.
+    const hasAddresses = () => readPeers(store).some(({ name, addresses }) => name === 'bee' && addresses.length > 0)
+    await eventually('bee has written its record', hasAddresses, 20_000)
   })
   after(() => cluster.end())
 
@@ -75,7 +79,8 @@ describe('daemon / trust routes / a peer makes itself a guest and gets no answer
 
   it('succeeds if it is told its new role', async () => {
     await revoke(async (transaction) => {
-      await cluster.get('ant').peer.commit(transaction, 10_000)
+      const result = await cluster.get('ant').peer.commit(transaction, 10_000)
+      equal(result.kind, 'applied')
       await eventually('bee starts again', () => cluster.restarts.length > 0, 20_000)
       await Promise.all(cluster.restarts)
     })
