@@ -24,6 +24,8 @@ export class OwnRole {
   readonly #deps: OwnRoleDeps
   #role: PeerRole
   #isAsking = false
+  /** The answer that is under way may be older than the latest doubt. */
+  #isDoubtedAgain = false
   #isOver = false
   #again: Timer | undefined
 
@@ -40,6 +42,7 @@ export class OwnRole {
 
   /** Somebody, or the own table, says that it has another role. */
   async doubt(): Promise<void> {
+    this.#isDoubtedAgain = this.#isAsking
     if (this.#isAsking || this.#isOver) return
     this.#isAsking = true
     const { peers, clock, changed } = this.#deps
@@ -53,7 +56,7 @@ export class OwnRole {
       return
     }
     this.#isAsking = false
-    if (role === this.#role) return
+    if (role === this.#role) return this.#isDoubtedAgain ? this.doubt() : undefined
     this.#role = role
     this.stop()
     changed(role)

@@ -2,6 +2,7 @@
 // that was agreed. A guest that was removed is refused.
 import { strict as assert } from 'node:assert'
 import { existsSync } from 'node:fs'
+import { OwnRole, roleAnswer } from '../../../../node/peer/guests/own-role.ts'
 import { removePeer } from '../../../../node/peer/joining/removal.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -53,5 +54,16 @@ describe('peer / guests / own role', function () {
     await removePeer({ store, clock: systemClock(), commit: peer.commit.bind(peer), voters: () => peer.voters() }, 'gnu')
     await eventually('it knows', () => gnu.removed(), 15_000)
     assert.deepEqual(await gnu.askFullPeer(Buffer.from('{"what":"table"}')), { why: 'no full peer answers' })
+  })
+})
+
+describe('peer / guests / own role / doubts', () => {
+  it('asks again if the role is doubted while an older answer is under way', async () => {
+    const answers = [roleAnswer('peer'), roleAnswer('guest')]
+    const changes: string[] = []
+    const ask = async <Answer>(_: Uint8Array, read: (frame: Uint8Array) => Answer) => read(answers.shift() ?? assert.fail('asked too often'))
+    const role = new OwnRole({ clock: systemClock(), peers: { ask }, changed: (to) => changes.push(to) }, 'peer')
+    await Promise.all([role.doubt(), role.doubt()])
+    assert.deepEqual(changes, ['guest'])
   })
 })
