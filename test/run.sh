@@ -3,7 +3,7 @@
 # With arguments it runs those parts instead; test/runner/parts.ts has them all, and CONTRIBUTING.md says which runs when.
 set -eu
 cd "$(dirname "$0")/.."
-./shoal prepare
+WITH_TEST_PACKAGES=true ./shoal prepare
 # One test is an ordinary user, whom root does not need otherwise, and others have a firewall.
 if [ "$(id -u)" = 0 ] && ! { command -v newuidmap && command -v iptables; } > /dev/null; then
   # A fresh machine has no list of packages yet.
