@@ -1,8 +1,8 @@
-// Downloads what the tests of test/e2e/sites and test/e2e/kubernetes need, unless it is there: they run in network
+// Downloads what the tests of test/e2e/sites, kubernetes and unattended need, unless it is there: they run in network
 // namespaces that reach nothing.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { postgresImage } from '../support/postgres-image.ts'
 
-for (const name of ['pebble', 'containerd']) execFileSync(join(import.meta.dirname, '../later-package.sh'), ['forky', name], { stdio: 'inherit' })
+for (const name of ['pebble', 'containerd', 'restic']) execFileSync(join(import.meta.dirname, '../later-package.sh'), ['forky', name], { stdio: 'inherit' })
 await postgresImage()
