@@ -23,6 +23,12 @@ export const mebi = 1024 ** 2
 export const small = { name: 'peer-1', memory: 768 * mebi, pids: 1_000, diskMebi: 700, inodes: 30_000 } as const
 export const patienceMs = 120_000
 
+interface Identity {
+  readonly term: number
+  readonly leader: string | undefined
+  readonly pid: number | undefined
+}
+
 const withDescendants = (pid: number): readonly number[] => [pid, ...childrenOf(pid).flatMap(withDescendants)]
 
 /** Makes the group above the machine's Pods, bounds it, and answers the files that take processes into it. */
@@ -48,7 +54,7 @@ export class SmallMachine {
   readonly group = `/shoal-${yardId(this.#home)}/m1`
   #cluster: TestCluster | undefined
   #files = new GroupFiles(() => false)
-  #before: readonly unknown[] = []
+  #before: Identity | undefined
   readonly #doubts: string[] = []
   #watching: Promise<void> | undefined
   #isWatched = false
@@ -80,7 +86,7 @@ export class SmallMachine {
     await this.watch()
   }
 
-  /** From now on no peer may doubt the machine, its daemon may not end, and nobody may be elected. */
+  /** From now on no peer may doubt the machine, its daemon may not end, and nobody may be elected but for a full disk. */
   async watch(): Promise<void> {
     await this.unwatch()
     this.#before = await this.#identity()
@@ -101,15 +107,24 @@ export class SmallMachine {
     await this.#watching
   }
 
-  async #identity(): Promise<readonly unknown[]> {
+  async #identity(): Promise<Identity> {
     const { term, leader } = await this.cluster.local.status('peer-2')
-    return [term, leader, (await this.cluster.local.pids()).get(small.name)?.pid]
+    return { term, leader, pid: (await this.cluster.local.pids()).get(small.name)?.pid }
+  }
+
+  /** A leader whose disk is full hands its role over, which takes one term. */
+  #hasHandedOver(now: Identity): boolean {
+    const before = this.#before
+    if (before?.leader !== small.name || now.leader === small.name || now.term !== before.term + 1) return false
+    return now.pid === before.pid && this.cluster.log(small.name).includes('the disk under the store is full')
   }
 
   /** The peer has come to no harm, and takes writes. */
   async isUnharmed(): Promise<void> {
     deepEqual(this.#doubts, [])
-    deepEqual(await this.#identity(), this.#before)
+    const now = await this.#identity()
+    if (this.#hasHandedOver(now)) this.#before = now
+    deepEqual(now, this.#before)
     await eventually('a write through the peer', async () => (await this.cluster.kubectlOn(small.name, ['annotate', '--overwrite', 'namespace', 'default', `probe=${performance.now()}`])).status === 0, patienceMs)
   }
 
