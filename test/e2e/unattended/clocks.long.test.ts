@@ -1,5 +1,6 @@
 // Clusters that were made at another time than the true one, and start at the true one: 14 months later, or 100 days earlier.
 import { deepEqual, equal } from 'node:assert/strict'
+import type { Event } from '../../../node/objects/generated/core-v1.ts'
 import { TestCluster } from '../../support/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 import { hasGoodToken, podOn, setClock, stampDaysOff, withClocksOff, withOwnClocks } from '../../support/faked-clocks.ts'
@@ -24,12 +25,15 @@ describe('e2e / unattended / clocks, for long', function () {
 
   const isNow = (stamp: string): boolean => Math.abs(Date.parse(stamp) - Date.now()) < dayMs
 
+  const events = async (): Promise<readonly Event[]> => JSON.parse(await cluster.kubectl.ok(['get', 'events', '-A', '-o', 'json'])).items
+  /** An Event that happens again keeps its creation time. */
+  const wasSeenNow = (event: Event): boolean => isNow(event.series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime ?? '')
+
   async function isWhole(): Promise<void> {
     await eventually('objects with the right time', async () => await stampDaysOff(cluster) === 0, patienceMs)
     for (const name of cluster.names) await eventually(`a good token in the Pod on ${name}`, () => hasGoodToken(cluster, name), patienceMs)
     await eventually('the CronJob to run', async () => isNow(await cluster.kubectl.ok(['get', 'cronjob', 'tick', '-o', 'jsonpath={.status.lastSuccessfulTime}'])), patienceMs)
-    const eventTimes = async (): Promise<readonly string[]> => (await cluster.kubectl.ok(['get', 'events', '-A', '-o', 'jsonpath={.items[*].metadata.creationTimestamp}'])).match(/\S+Z/g) ?? []
-    await eventually('the Events of that time to go', async () => (await eventTimes()).every(isNow), patienceMs)
+    await eventually('the Events of that time to go', async () => (await events()).every(wasSeenNow), patienceMs)
     deepEqual(cluster.crashes(), [])
   }
 
