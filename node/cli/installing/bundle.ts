@@ -8,6 +8,7 @@ import { runCommand } from '../../platform/processes.ts'
 import { bundleFailed } from '../errors.ts'
 import { buildImage, busyboxRecipe, nginxRecipe, pauseRecipe } from '../machines/images.ts'
 import type { Progress } from '../progress.ts'
+import { neededPackages } from './package-dependencies.ts'
 import { copyTree } from './tree.ts'
 
 export interface BundleOptions {
@@ -43,7 +44,7 @@ async function withDependencies(names: readonly string[], cwd: string): Promise<
   const all = [...new Set(listed.split('\n').filter((line) => /^[a-z0-9]/.test(line)))]
   const shown = await must('find what every system has', 'apt-cache', ['show', '--no-all-versions', ...all], cwd)
   const required = new Set(shown.split('\n\n').flatMap((record) => (/^(Essential: yes|Priority: required)$/m.test(record) ? [/^Package: (.*)$/m.exec(record)?.[1] ?? ''] : [])))
-  return all.filter((name) => !required.has(name))
+  return neededPackages(names, listed, required)
 }
 
 /** Writes the archive; a half one never bears its name. Throws SHOAL_BUNDLE_FAILED. */
