@@ -4,7 +4,7 @@ import type { PeerRecord, SystemState } from '../../protocol/engine/types.ts'
 import { assignmentPrefix, dataKeysPrefix, featureLevelKey, levelsPrefix, peerNamesPrefix, peersPrefix, removedPrefix, timeKey, upgradePrefix, upgradeReportsPrefix } from '../../protocol/state/rows.ts'
 import type { Assignment } from '../../protocol/message/ownership.ts'
 import type { Condition, Write } from '../../protocol/message/transaction.ts'
-import { peerRole, type PeerRole } from '../../protocol/base/roles.ts'
+import { peerRole, standingOf, type PeerRole } from '../../protocol/base/roles.ts'
 import { readTunnelPlace } from '../../protocol/base/tunnel-place.ts'
 import { type ClusterNetwork, earlierNetwork } from '../base/cluster-network.ts'
 import { readNetwork } from '../objects/cluster-ranges.ts'
@@ -132,7 +132,7 @@ export function peerRecord(value: Json | undefined): PeerRecord | undefined {
   return {
     peer: value['peer'],
     name: value['name'],
-    role: peerRole(value['role']),
+    ...standingOf(value['role']),
     addresses: strings(value['addresses']),
     zone: typeof value['zone'] === 'string' ? value['zone'] : '',
     ...(value['leaving'] === true ? { leaving: true } : {}),

@@ -3,15 +3,14 @@
 // nothing else into its log for it, and no state would apply it. Another kind of member is another row in `rights`.
 import { assignmentKeyOf, assignmentPrefix, dataKeysPrefix, featureLevelKey, levelsPrefix, peerNamesPrefix, peersPrefix, removedPrefix, upgradePrefix, upgradeReportsPrefix } from './rows.ts'
 import type { PeerId } from '../base/ids.ts'
-import { peerRole, type PeerRole } from '../base/roles.ts'
+import { type Standing, standingOf, storedRole } from '../base/roles.ts'
 import { isSamePlace, readTunnelPlace, type TunnelPlace } from '../base/tunnel-place.ts'
 import type { Condition, Transaction, Write } from '../message/transaction.ts'
 
 /** A member as the agreed table has it. */
-export interface Member {
+export interface Member extends Standing {
   readonly peer: PeerId
   readonly name: string
-  readonly role: PeerRole
   readonly tunnel?: TunnelPlace | undefined
 }
 
@@ -38,10 +37,13 @@ interface Rights {
 const under = (prefix: string) => (key: string, { peer }: Member): boolean => key === prefix + peer
 const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value)
 
+const isSameMember = (value: unknown, member: Member): boolean =>
+  isFields(value) && value['peer'] === member.peer && value['name'] === member.name && value['role'] === storedRole(member)
+
 /** What every member that is no full peer says of itself. */
 const ownRecords: readonly Right[] = [
   // Its addresses change, and it leaves. Who it is was decided by whoever let it in.
-  { of: under(peersPrefix), put: (value, { peer, name, role }) => isFields(value) && value['peer'] === peer && value['name'] === name && value['role'] === role, delete: true },
+  { of: under(peersPrefix), put: isSameMember, delete: true },
   { of: under(removedPrefix), put: (value) => isFields(value) && value['lostLog'] === undefined && value['by'] === undefined },
   { of: (key, { name }) => key === peerNamesPrefix + encodeURIComponent(name), delete: true },
   { of: under(dataKeysPrefix), delete: true },
@@ -122,5 +124,5 @@ export function memberIn(record: Uint8Array): Member | undefined {
   const value = parsed(record)
   if (!isFields(value) || typeof value['peer'] !== 'string' || typeof value['name'] !== 'string') return undefined
   const tunnel = readTunnelPlace(value['tunnel'])
-  return { peer: value['peer'], name: value['name'], role: peerRole(value['role']), ...(tunnel === undefined ? {} : { tunnel }) }
+  return { peer: value['peer'], name: value['name'], ...standingOf(value['role']), ...(tunnel === undefined ? {} : { tunnel }) }
 }
