@@ -17,6 +17,8 @@ export interface PeerRecord {
   /** The Node's name; a label, not an identity. */
   readonly name: string
   readonly role: PeerRole
+  /** Of a follower: a guest that is trusted (`base/roles.ts`). */
+  readonly trusted?: true
   readonly addresses: readonly string[]
   /** `topology.kubernetes.io/zone`, for spreading voters. */
   readonly zone: string
@@ -35,6 +37,8 @@ export interface SystemState {
   readonly assignments: readonly Assignment[]
   /** Who led when the table was read. Only guests are told: nobody else speaks with them about that. */
   readonly leader?: PeerId
+  /** The agreed feature level; the lowest when left out. */
+  readonly level?: number
 }
 
 /** What the log of a peer holds when it starts. */
@@ -65,6 +69,8 @@ export interface EngineOptions {
   readonly damagedQuietMs?: number
   /** The driver calls `announce` only once it has connected with the others; until then no silence of theirs is held against them. */
   readonly arrives?: boolean
+  /** The most machines of a small cluster (`size.ts`); the usual number when left out. The simulator has large clusters of few. */
+  readonly smallUpTo?: number
 }
 
 /** What the state machine reports after it has applied entries. */
