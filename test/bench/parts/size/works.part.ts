@@ -1,0 +1,38 @@
+// The rows of `bench size` about the main thread of a peer that holds the state, with Pods that no machine runs.
+import { join } from 'node:path'
+import { count, type Figure, ratio, shown } from '../../figures.ts'
+import { besideReference, referenced, type Referenced } from '../reference.ts'
+import type { SizeAnswer, SizeOrder } from '../size-works.ts'
+import { printedBy, runPart } from './part.ts'
+
+const bounds = { memoryMiB: 900, growth: 1.5 } as const
+/** Of processor times, as ratios to the reference computation. */
+const ratios = { takeover: 1_100, turn: 160, pod: 2.5, decision: 0.4, change: 0.35, open: 1_200, snapshot: 900 } as const
+const orders: { readonly full: SizeOrder; readonly quick: SizeOrder } = {
+  full: { nodes: 100, pods: [2_000, 20_000] },
+  quick: { nodes: 20, pods: [200, 2_000] },
+}
+
+function podFigures({ result: { samples: [few, many], openMs, snapshotMs }, referenceMs }: Referenced<SizeAnswer>): readonly Figure[] {
+  if (few === undefined || many === undefined) return []
+  const what = `${many.pods} Pods`
+  const time = (name: string, ms: number, atMost: number): readonly Figure[] => referenced(`${what}: ${name}`, { result: ms, referenceMs }, atMost)
+  return [
+    count(`${what}: memory with controllers`, many.memoryWithWorksMiB, 'MiB', { atMost: bounds.memoryMiB }),
+    shown('the reference computation', referenceMs, 'ms'),
+    ...time('controllers begin', many.takeoverMs, ratios.takeover),
+    ...time('the longest turn meanwhile', many.longestTurnMs, ratios.turn),
+    ...time('one more Pod', many.podMs, ratios.pod),
+    ratio(`${what}: times as much as with ${few.pods}`, many.podMs / few.podMs, { atMost: bounds.growth }),
+    ...time('the scheduler chooses a Node', many.decisionMs, ratios.decision),
+    ...time('a peer follows one change', many.changeMs, ratios.change),
+    ...time('the state is read from disk', openMs, ratios.open),
+    ...time('the state is packed for a new peer', snapshotMs, ratios.snapshot),
+  ]
+}
+
+await runPart(async ({ quick }) => {
+  const order = JSON.stringify(quick ? orders.quick : orders.full)
+  const measure = (): SizeAnswer => JSON.parse(printedBy(join(import.meta.dirname, '../size-works.ts'), order))
+  return podFigures(await besideReference(measure))
+})
