@@ -1,26 +1,25 @@
 // What one machine may have of another's kubelet. A certificate is valid for months, and who belongs to the cluster may change any minute: so
 // a certificate only says who asks, and the agreed table what he is now. Pure.
-import type { PeerRole } from '../../protocol/base/roles.ts'
+import { type PeerRole, type Standing, type StoredRole, storedRole } from '../../protocol/base/roles.ts'
 import { isNodeCertificateOf, type CertificateNames } from './certificates.ts'
 
 /** What a kubelet does for others, in the words of its server (node/kubelet/server/requests.ts). */
 export type KubeletDeed =
   | 'containerLogs' | 'exec' | 'attach' | 'portForward' | 'pods' | 'healthz'
   | 'metrics' | 'containerMetrics' | 'healthMetrics' | 'probeMetrics' | 'resourceMetrics' | 'statsSummary' | 'statsPast'
-  | 'endpointOut' | 'loadImage' | 'sendImage' | 'sendImagePart' | 'heldImages' | 'keepImage' | 'sendPackage' | 'volumeContent' | 'volumeCopies'
+  | 'endpointOut' | 'loadImage' | 'sendImage' | 'sendImagePart' | 'heldImages' | 'keepImage' | 'sendPackage' | 'volumeContent' | 'volumeCopies' | 'command'
 
 /** As what a machine belongs to the cluster. */
 export type MachineKind = PeerRole
 
 /** An entry of the agreed table. */
-export interface Machine {
+export interface Machine extends Standing {
   readonly peer: string
   readonly name: string
-  readonly role: MachineKind
 }
 
-/** `own`: of what Pods of its Node name. */
-type Row = { readonly [kind in MachineKind]: boolean | 'own' }
+/** `own`: of what Pods of its Node name. A follower may what a full peer may, unless the row says otherwise. */
+type Row = { readonly [kind in MachineKind]: boolean | 'own' } & { readonly follower?: boolean }
 
 /** Every peer serves the API, and asks for users whom it has authorized. */
 const forUsers: Row = { peer: true, witness: false, guest: false }
@@ -41,7 +40,11 @@ const deeds: { readonly [deed in KubeletDeed]: Row } = {
   volumeCopies: { peer: true, witness: false, guest: true },
   // Every machine takes part in upgrades.
   sendPackage: { peer: true, witness: true, guest: true },
+  // Not for full peers: their API servers show their certificates for users who may only use kubelets.
+  command: { peer: false, witness: false, guest: false, follower: true },
 }
+
+const rightOf = (row: Row, role: StoredRole): boolean | 'own' => (role === 'follower' ? row.follower ?? row.peer : row[role])
 
 /**
  * Why the holder of a certificate may not have this of a kubelet now; undefined if he may. The certificate's signature was checked before. `isOwn`: whether
@@ -50,7 +53,8 @@ const deeds: { readonly [deed in KubeletDeed]: Row } = {
 export function refusedDeed(certificate: CertificateNames, deed: KubeletDeed, machines: readonly Machine[], isOwn: (node: string) => boolean): string | undefined {
   const machine = machines.find(({ name, peer }) => isNodeCertificateOf(certificate, name, peer))
   if (machine === undefined) return `the certificate of ${certificate.commonName} is of no machine that belongs to the cluster now`
-  const right = deeds[deed][machine.role]
-  if (right === 'own' && !isOwn(machine.name)) return `${machine.name} is a ${machine.role}, which may only ask for what its own Pods need`
-  return right === false ? `${machine.name} is a ${machine.role}, which may not ask for this` : undefined
+  const role = storedRole(machine)
+  const right = rightOf(deeds[deed], role)
+  if (right === 'own' && !isOwn(machine.name)) return `${machine.name} is a ${role}, which may only ask for what its own Pods need`
+  return right === false ? `${machine.name} is a ${role}, which may not ask for this` : undefined
 }

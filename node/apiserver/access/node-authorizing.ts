@@ -1,5 +1,5 @@
 // What a node may ask of the API by itself: what its own Pods refer to, its own Node, lease, CSINode and slices of devices, and what every
-// node needs. What it may write in them is a matter of admission (admission/node-restriction.ts). Guests may follow a few kinds more. Pure but for the
+// node needs. What it may write in them is a matter of admission (admission/node-restriction.ts). Guests may follow a few kinds more, and followers all. Pure but for the
 // view of the objects. Source: Kubernetes documentation, "Using Node Authorization"; the feature AuthorizeNodeWithSelectors as in 1.32.
 import { bootstrapPolicy } from '../../identity/bootstrap-policy.ts'
 import { covers, rulesOf } from '../../identity/rbac.ts'
@@ -26,6 +26,8 @@ export interface NodeView {
   volumes(): Iterable<JsonObject>
   /** Whether the node's machine is a guest of the cluster. */
   isGuest(node: string): boolean
+  /** Whether it is a guest that is trusted. */
+  readonly isFollower?: ((node: string) => boolean) | undefined
 }
 
 /** A request for a resource by a node. */
@@ -48,6 +50,7 @@ const allowed: Decision = { allowed: true, reason: '' }
 export function decideForNode(node: string, asked: AccessAttributes, selectedNode: string | undefined, view: NodeView): Decision {
   if (asked.kind === 'path') return { allowed: false, reason: '' }
   if (isForGuests(asked) && view.isGuest(node)) return allowed
+  if (isForFollowers(asked) && view.isFollower?.(node) === true) return allowed
   const rule = rules.get(`${asked.group}/${asked.resource}`)
   if (rule === undefined) return uniformRules.some((one) => covers(one, asked)) ? allowed : { allowed: false, reason: '' }
   const answer = rule({ ...asked, node, selectedNode }, view)
@@ -70,6 +73,10 @@ function isForGuests({ verb, group, resource, subresource }: Extract<AccessAttri
 }
 
 const reading: readonly string[] = ['get', 'list', 'watch']
+
+/** A follower serves Ingresses and Gateways, so it reads of a holder what that one reads of its own state. */
+const isForFollowers = ({ verb, subresource }: Extract<AccessAttributes, { readonly kind: 'resource' }>): boolean => subresource === '' && reading.includes(verb)
+
 const changing: readonly string[] = ['create', 'update', 'patch']
 
 /** The object is one that concerns the node. */
