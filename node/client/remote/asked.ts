@@ -2,9 +2,12 @@
 // the Kubernetes API and nothing of the kinds behind them.
 import { splitKey } from '../object-cache.ts'
 import type { ApiRequest } from '../types.ts'
+import { outlinesParameter } from './outlines.ts'
 
-/** How an answer is wanted, and not what is in it. */
-const manners: readonly string[] = ['resourceVersion', 'resourceVersionMatch', 'limit', 'continue', 'watch', 'allowWatchBookmarks', 'timeoutSeconds']
+/** How an answer is wanted, and not which objects are in it. Outlines are among them, so that what an earlier version has kept is found. */
+const manners: readonly string[] = [
+  'resourceVersion', 'resourceVersionMatch', 'limit', 'continue', 'watch', 'allowWatchBookmarks', 'timeoutSeconds', outlinesParameter,
+]
 
 /** The path, with the part of the query that chooses objects. */
 export function askedOf({ path, query = {} }: ApiRequest): string {

@@ -1,17 +1,29 @@
 // Which full peer is asked: the one that answered last, and when it is silent, gone or behind, another. The watches of a server that is
-// left move with the requests. Addresses and credentials are asked anew each time, for both change while the machine runs.
+// left move with the requests. In a large cluster a machine is attached to a few full peers: it asks those first, and returns to the
+// first of them when that is well again, so that the watches of all machines stay evenly spread. Addresses and credentials are asked anew
+// each time, for both change while the machine runs.
 import { randomInt } from 'node:crypto'
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
+import { connectionLost } from '../errors.ts'
 import { serverBeatMs } from '../limits.ts'
+import type { ApiRequest } from '../types.ts'
 import { type Credentials, Session } from './session.ts'
 
 export interface ServersDeps {
   /** Base addresses such as `https://10.0.0.1:6443` of live full peers. */
   readonly servers: () => readonly string[]
+  /** Those of them to which this machine is attached, the best first; none in a small cluster. */
+  readonly attached?: () => readonly string[]
   readonly credentials: () => Credentials
   readonly clock: Clock
 }
+
+/** A machine that is not with its best server tries to return once in so many beats. Where in them it begins is chance: not all come at once. */
+const beatsPerReturn = 10
+
+/** Every machine may ask this, and only a server with a majority answers it from a copy that is not old. */
+const majorityQuestion: ApiRequest = { method: 'GET', path: '/api/v1/namespaces', query: { limit: '1' } }
 
 export class Servers {
   readonly #deps: ServersDeps
@@ -23,6 +35,7 @@ export class Servers {
   /** Why the last connection ended, such as a certificate that is not believed. */
   lastFailure: Error | undefined
   #beats: Timer | undefined
+  #beatsToReturn = 1 + randomInt(beatsPerReturn)
   #isClosed = false
 
   constructor(deps: ServersDeps) {
@@ -64,11 +77,11 @@ export class Servers {
     for (const session of this.#open) session.end()
   }
 
-  /** The others come in any order, so that the machines of a server that died spread over all that are left. */
+  /** After the attached ones the others come in any order, so that the machines of a server that died spread over all that are left. */
   #inOrder(): string[] {
-    const left = [...this.#deps.servers()]
-    const ordered = left.includes(this.#preferred) ? [this.#preferred] : []
-    left.splice(0, left.length, ...left.filter((server) => server !== this.#preferred))
+    const servers = this.#deps.servers()
+    const ordered = [...new Set([this.#preferred, ...this.#deps.attached?.() ?? []])].filter((server) => servers.includes(server))
+    const left = servers.filter((server) => !ordered.includes(server))
     while (left.length > 0) ordered.push(...left.splice(randomInt(left.length), 1))
     return ordered
   }
@@ -95,6 +108,20 @@ export class Servers {
       session.beat()
       // Dead, or no full peer any more. If nobody seems to live, what is open may be all there is.
       if (servers.length > 0 && !servers.includes(session.server)) session.leave()
+    }
+    const best = this.#deps.attached?.().find((server) => servers.includes(server))
+    if (best === undefined || best === this.#preferred || --this.#beatsToReturn > 0) return
+    this.#beatsToReturn = beatsPerReturn
+    void this.#returnTo(this.#sessionTo(best))
+  }
+
+  /** By a question of its own, so that no caller waits for a server that is still silent, and no watch moves to one that is cut off. */
+  async #returnTo(session: Session): Promise<void> {
+    try {
+      const { code, oldRevision } = await session.send(majorityQuestion, undefined)
+      if (code === 200 && oldRevision === undefined) this.prefer(session)
+    } catch (error) {
+      if (!connectionLost.is(error)) throw error
     }
   }
 }

@@ -7,10 +7,12 @@ import { join } from 'node:path'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { ApiError, connectionLost, isNotFound, unreachableServers } from '../../../../node/client/errors.ts'
 import type { HttpTransport } from '../../../../node/client/http-transport.ts'
+import { serverBeatMs } from '../../../../node/client/limits.ts'
 import { remoteTransport } from '../../../../node/client/remote-transport.ts'
 import type { ApiRequest } from '../../../../node/client/types.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
 import { testCertificates, type TestCertificates } from '../../../support/test-certificates.ts'
 
 type Script = (stream: ServerHttp2Stream, path: string) => void
@@ -92,6 +94,40 @@ describe('client / remote / servers', () => {
     // For some seconds after that its copy will do, if it shows what this machine has seen.
     await versionOf()
     assert.deepEqual([...peers[0].requests, ...peers[1].requests], [`GET ${read.path}`, `GET ${read.path}?resourceVersion=5`])
+  })
+
+  it('asks the peer first to which it is attached, and returns to it once that has a majority again', async () => {
+    const clock = new ManualClock()
+    const { cert: certificate, key } = certificates.admin
+    const attached = remoteTransport({
+      servers: () => servers, attached: () => servers.toReversed(), credentials: () => ({ ca, certificate, key }),
+      cacheDirectory: join(directory, 'attached'), clock, logger: silentLogger,
+    })
+    const [other, best] = peers
+    const answering = async (): Promise<string> => {
+      const before = best.requests.length
+      await attached.send({ method: 'GET', path: read.path })
+      return best.requests.slice(before).includes(`GET ${read.path}`) ? 'best' : 'other'
+    }
+    const triesToReturn = (): number => best.requests.filter((request) => request.includes('namespaces?')).length
+    /** Beat by beat, each with its sign of life. */
+    const until = (what: string, isSo: (answered: string) => boolean): Promise<boolean> => eventually(what, async () => {
+      clock.advance(serverBeatMs)
+      return isSo(await answering())
+    })
+    try {
+      for (const peer of peers) peer.script = answer(200, map(5))
+      assert.equal(await answering(), 'best')
+      assert.deepEqual(other.requests, [])
+      best.script = oldCopy(5, 9)
+      await answering()
+      await until('two tries to return', () => triesToReturn() >= 2)
+      assert.equal(await answering(), 'other')
+      best.script = answer(200, map(5))
+      await until('the return', (answered) => answered === 'best')
+    } finally {
+      await attached.close()
+    }
   })
 
   it('prefers a peer that has a majority, and stays with it', async () => {
