@@ -11,7 +11,7 @@ import type { ImageSources, ImageStore } from './images/types.ts'
 import type { StoppablePod } from './pod/shutdown.ts'
 import type { NodeStatus } from '../objects/generated/core-v1.ts'
 import type { Runtime } from './runtime/types.ts'
-import type { MachineRefusal, ServeCopies } from './server/access.ts'
+import type { MachineRefusal, ServeCommand, ServeCopies } from './server/access.ts'
 import type { VolumeInstants } from './volumes/instant/types.ts'
 import type { UndoReach } from './volumes/kept/folder-keeper.ts'
 
@@ -52,6 +52,8 @@ export interface KubeletDeps {
   readonly undoReach?: UndoReach
   /** Answers requests for the repositories that have copies of volumes. Without it this machine holds none. */
   readonly serveCopies?: ServeCopies
+  /** Answers the commands of followers. Without it this machine does not hold the state. */
+  readonly serveCommand?: ServeCommand | undefined
   /** Whether the Pod network of this peer is set up. */
   readonly networkReady: () => boolean
   /** Where the machine is now; asked whenever the Node's status is looked at. */

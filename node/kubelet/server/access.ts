@@ -47,6 +47,9 @@ export type ServeCopies = (
   exchange: { readonly request: IncomingMessage; readonly response: ServerResponse },
 ) => Promise<void>
 
+/** Answers a command that a follower passes on; `target` is its path and query. */
+export type ServeCommand = (target: string, exchange: Parameters<ServeCopies>[1]) => Promise<void>
+
 /** The values of a field of a subject. */
 export const valuesOf = (field: string | readonly string[] | undefined): readonly string[] => (typeof field === 'string' ? [field] : field ?? [])
 
@@ -72,7 +75,7 @@ const verbs: ReadonlyMap<string, string> = new Map([['GET', 'get'], ['POST', 'cr
 const subresources: { readonly [kind in KubeletRequest['kind']]: readonly string[] } = {
   metrics: ['metrics'], containerMetrics: ['metrics'], healthMetrics: ['metrics'], probeMetrics: ['metrics'], resourceMetrics: ['metrics'], statsSummary: ['stats'], statsPast: ['stats'], pods: ['pods', 'proxy'], healthz: ['healthz', 'proxy'],
   containerLogs: ['proxy'], exec: ['proxy'], attach: ['proxy'], portForward: ['proxy'], endpointOut: ['proxy'], loadImage: ['proxy'], sendImage: ['proxy'], sendPackage: ['proxy'], volumeContent: ['proxy'],
-  sendImagePart: ['proxy'], heldImages: ['proxy'], keepImage: ['proxy'], volumeCopies: ['proxy'],
+  sendImagePart: ['proxy'], heldImages: ['proxy'], keepImage: ['proxy'], volumeCopies: ['proxy'], command: ['proxy'],
 }
 
 /** They run and reach programs in containers. A WebSocket makes such a request a GET, and who may read a node may not do that. */

@@ -20,6 +20,8 @@ export type KubeletRequest =
   | { readonly kind: 'sendPackage'; readonly hash: string }
   | { readonly kind: 'volumeContent'; readonly volume: string }
   | { readonly kind: 'volumeCopies'; readonly holder: string; readonly path: string }
+  /** What a follower's control socket was asked: path and query. */
+  | { readonly kind: 'command'; readonly target: string }
 
 /** Paths that say all that there is to say. */
 const plainPaths: ReadonlyMap<string, PlainKind> = new Map([
@@ -81,6 +83,7 @@ export function parseRequest(url: string, nowMs: number): KubeletRequest | undef
   if (pathname === '/shoal/volume') return { kind: 'volumeContent', volume: query.get('name') ?? '' }
   if (pathname === '/shoal/package') return { kind: 'sendPackage', hash: query.get('hash') ?? '' }
   if (first === 'shoal' && rest[0] === 'copies' && rest[1] !== undefined) return { kind: 'volumeCopies', holder: rest[1], path: rest.slice(2).join('/') }
+  if (pathname === '/shoal/command') return { kind: 'command', target: query.get('target') ?? '/' }
   if (namespace === undefined || pod === undefined) return undefined
   if (first === 'portForward') {
     const ports = query.getAll('port').concat(query.getAll('ports')).flatMap((text) => text.split(',')).map(Number).filter((port) => port > 0 && port < 65_536)

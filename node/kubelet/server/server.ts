@@ -32,7 +32,7 @@ import type { MachinePressures, MachineStats, VolumeStats } from '../stats/summa
 import type { KubeletOptions, ServerCertificates } from '../types.ts'
 import type { VolumeContents } from '../volumes/contents.ts'
 import { isMachine, machineOf } from './access.ts'
-import type { Access, ServeCopies } from './access.ts'
+import type { Access, ServeCommand, ServeCopies } from './access.ts'
 import { OpenRequests } from './open-requests.ts'
 import { passThrough } from './pass-through.ts'
 import { parseRequest } from './requests.ts'
@@ -56,6 +56,7 @@ export interface ServerDeps {
   readonly packageFile?: (hash: string) => string | undefined
   readonly volumes: Pick<VolumeContents, 'archive' | 'replace'>
   readonly serveCopies?: ServeCopies
+  readonly serveCommand?: ServeCommand | undefined
   readonly stats: () => MachineStats
   readonly volumeStats?: () => Promise<readonly VolumeStats[]>
   readonly pressures?: () => Promise<MachinePressures>
@@ -233,6 +234,12 @@ export class KubeletServer {
         await pipeline(archive, response)
         return
       }
+      case 'command':
+        // No role gives a user all that the command can do.
+        if (!isMachine(certificateOf(request).subject)) throw kubeletRefused.make({ httpStatus: 403, reason: 'Forbidden (only followers pass commands on)' })
+        if (this.#deps.serveCommand === undefined) throw kubeletRefused.make({ httpStatus: 501, reason: 'this machine does not hold the state' })
+        await this.#deps.serveCommand(asked.target, { request, response })
+        return
       case 'volumeCopies':
         if (this.#deps.serveCopies === undefined) throw kubeletRefused.make({ httpStatus: 501, reason: 'this machine holds no copies' })
         await this.#deps.serveCopies({ ...asked, machine: machineOf(certificateOf(request).subject) }, { request, response })
