@@ -77,6 +77,7 @@ export interface ApiServerDeps {
   readonly isMember: IsMember
   /** By the same table. */
   readonly isGuest: IsGuest
+  readonly isFollower?: Rest['isFollower']
   /** Without it all certificates of people count that an authority has signed. */
   readonly judgePerson?: JudgePerson
   /** How long the main thread has waited for a processor in all its life. Without it processors never count as short. */
@@ -244,7 +245,7 @@ function restOf(deps: ApiServerDeps, storage: Storage, options: ApiServerOptions
   const kinds = new ServedKinds(deps.resources, storage, deps.release)
   const rbac = storedRbac({ storage, kinds })
   return {
-    storage, kinds, rbac, clock: deps.clock, random: deps.random, ids: deps.ids, isGuest: deps.isGuest, release: deps.release,
+    storage, kinds, rbac, clock: deps.clock, random: deps.random, ids: deps.ids, isGuest: deps.isGuest, isFollower: deps.isFollower, release: deps.release,
     featureLevel: deps.featureLevel,
     ranges: options.ranges ?? earlierNetwork,
     admission: { defaultTolerationSeconds: options.defaultTolerationSeconds },

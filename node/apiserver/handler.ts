@@ -78,6 +78,7 @@ export class Handler {
       find: (group, resource, namespace, name) => findObject(rest, group, resource, namespace, name),
       volumes: () => allObjects(rest, '', 'persistentvolumes'),
       isGuest: rest.isGuest,
+      isFollower: rest.isFollower,
     }
   }
 

@@ -42,6 +42,8 @@ export interface Rest {
   readonly rbac: RbacSource
   readonly admission: AdmissionOptions
   readonly isGuest: IsGuest
+  /** Whether such a guest is trusted. Without it none is. */
+  readonly isFollower?: IsGuest | undefined
   readonly ranges: ObjectRanges
   /** The release of Kubernetes that the cluster speaks now. */
   readonly release: () => Release
@@ -82,6 +84,7 @@ export function admissionWorld(rest: Rest): AdmissionWorld {
     rbac: rest.rbac,
     ranges: rest.ranges,
     isGuest: rest.isGuest,
+    isFollower: rest.isFollower,
     release: rest.release,
     featureLevel: () => rest.featureLevel?.() ?? Number.POSITIVE_INFINITY,
     find: (group, resource, namespace, name) => findObject(rest, group, resource, namespace, name),

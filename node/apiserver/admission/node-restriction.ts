@@ -7,7 +7,7 @@ import { nodeOf } from '../../identity/users.ts'
 import { has, isEqual, isTrue, listIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
 import type { CertificateSigningRequest } from '../../objects/generated/certificates-v1.ts'
 import type { Node, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
-import { guestLabel } from '../../objects/guest-nodes.ts'
+import { followerLabel, guestLabel } from '../../objects/guest-nodes.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { isNodeRange, nodeRangeBits } from '../../objects/pods/node-range.ts'
 import { isMirrorPod, mirrorAnnotation, podReferences } from '../../objects/pods/references.ts'
@@ -51,7 +51,7 @@ export const nodeRestriction: AdmissionPlugin = {
     const node = nodeOf(request.user) ?? ''
     const why = node === '' ? `could not determine node from user ${JSON.stringify(request.user.name)}` : await ruleOf(request)?.(request, node, world)
     if (why !== undefined) throw forbidden(request.definition, request.name, why)
-    return request.definition.resource === 'nodes' ? withTrust(request.object, world.isGuest(node)) : request.object
+    return request.definition.resource === 'nodes' ? withTrust(request.object, node, world) : request.object
   },
 }
 
@@ -165,12 +165,14 @@ function judgePodRange({ operation, subresource, object, old }: AdmissionRequest
   return isAllowed ? undefined : `node "${node}" can only have a free /${nodeRangeBits} of ${pods} as its podCIDR; leave podCIDR and podCIDRs out to get one`
 }
 
-/** The Node with the label that says whether its machine is a guest. By it Pods keep away from guests, so it is not for the machine to say. */
-function withTrust(object: JsonOf<Node>, isGuest: boolean): JsonObject {
+/** The Node with the labels that say whether its machine is a guest or a follower. By them Pods keep away from guests, so they are not for the machine to say. */
+function withTrust(object: JsonOf<Node>, node: string, world: AdmissionWorld): JsonObject {
   const metadata = objectIn(object, 'metadata')
   const labels: JsonObject = objectIn(metadata, 'labels')
-  const value = isGuest ? 'true' : undefined
-  return labels[guestLabel] === value ? object : withFields(object, { metadata: withFields(metadata, { labels: withFields(labels, { [guestLabel]: value }) }) })
+  const isFollower = world.isFollower?.(node) === true
+  const wanted = { [guestLabel]: world.isGuest(node) && !isFollower ? 'true' : undefined, [followerLabel]: isFollower ? 'true' : undefined }
+  if (Object.entries(wanted).every(([label, value]) => labels[label] === value)) return object
+  return withFields(object, { metadata: withFields(metadata, { labels: withFields(labels, wanted) }) })
 }
 
 function changedLabels(wanted: JsonOf<Node>, old: JsonOf<Node> | undefined): readonly string[] {

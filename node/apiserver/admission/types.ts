@@ -43,6 +43,8 @@ export interface AdmissionWorld {
   featureLevel(): number
   /** Whether a Node's machine is a guest of the cluster. */
   isGuest(node: string): boolean
+  /** Whether it is a guest that is trusted. */
+  readonly isFollower?: ((node: string) => boolean) | undefined
   /** An object as this peer has it, by group, resource, namespace and name. */
   find(group: string, resource: string, namespace: string, name: string): JsonObject | undefined
   /** All objects of a kind, or those in one namespace, as this peer has them. */
