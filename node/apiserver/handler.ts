@@ -21,6 +21,7 @@ import { isPartlySeen } from './access/guest-view.ts'
 import type { KubeletConnections } from './kubelets/kubelet-connection.ts'
 import type { NodeView } from './access/node-authorizing.ts'
 import { PodsByNode } from './access/pods-by-node.ts'
+import { outlinedFor } from './outlines/outlined-state.ts'
 import { patchObject } from './verbs/patching.ts'
 import { getObject, listObjects } from './verbs/reading.ts'
 import type { RequestInfo, ResourceRequest } from './request-info.ts'
@@ -166,7 +167,7 @@ export class Handler {
     if (definition === undefined) return await this.#elsewhere(call, info.group, info.version, forms) ?? this.#unknown(info)
     checkScope(definition, info)
     const namespace = definition.namespaced ? info.namespace : ''
-    const seen = this.#seenBy(call.user, definition)
+    const seen = outlinedFor(call, nodeOf(call.user), definition, this.#seenBy(call.user, definition))
     if (info.verb === 'watch' && info.subresource === '') return watchObjects(seen, call, definition, namespace, info.name)
     if (info.subresource === '') return info.name === '' ? this.#collection(seen, call, definition, namespace) : this.#item(seen, call, definition, namespace, info)
     if (!this.serves(info)) throw noSuchResource()
