@@ -12,6 +12,7 @@ import { rebootOptions } from '../upgrade/options.ts'
 
 export const settingSpecs = {
   ...daemonOptions, ...networkOptions, ...tunnelOptions, ...apiServerOptions, ...kubeletOptions, ...storeOptions, ...rebootOptions, listen: peerOptions.listen, maxVoters: peerOptions.voters, zone: peerOptions.zone, featureLevel: peerOptions.featureLevel,
+  holders: peerOptions.holders, holderLostSeconds: peerOptions.holderLostSeconds,
 }
 
 export type Settings = OptionValues<typeof settingSpecs>

@@ -3,7 +3,7 @@
 // The lock against a second daemon belongs to the log, which is opened first.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { peerRole, type PeerRole } from '../../protocol/base/roles.ts'
+import { isTrusted, peerRole, type PeerRole, type Standing, standingOf, type StoredRole } from '../../protocol/base/roles.ts'
 import { readTunnelPlace, type TunnelPlace } from '../../protocol/base/tunnel-place.ts'
 import type { ClusterNetwork } from '../base/cluster-network.ts'
 import type { KeyedCertificate } from '../identity/ca.ts'
@@ -13,7 +13,7 @@ import { segmentNumbers } from '../store/log/segment-file.ts'
 import { Reserve } from '../store/reserve.ts'
 import { clusterFileDamaged, dataDirectoryEmpty, dataDirectoryTaken } from './errors.ts'
 import { readLineage, type LeftIncarnation, type Lineage } from './lineage.ts'
-import { isObject, parseObject, strings, tunnelFields } from './records.ts'
+import { isObject, type Json, parseObject, strings, tunnelFields } from './records.ts'
 import type { KnownPeer } from './types.ts'
 
 /** `cluster.json`: which cluster this is and whom to ask first. */
@@ -24,6 +24,8 @@ export interface ClusterFile {
   readonly left: readonly LeftIncarnation[]
   readonly name: string
   readonly role: PeerRole
+  /** Of a follower. */
+  readonly trusted?: true
   readonly zone: string
   readonly peers: readonly KnownPeer[]
   /** The incarnation in which the peer has run, 0 before: a log of it that is not there was lost, and votes with it (P6). */
@@ -144,22 +146,25 @@ export class DataDirectory {
    * From the next start on the peer belongs to the cluster in this role. What it holds in the present one goes at once, and again with that start: it
    * may still be written to. A peer that was a guest for a while counts as one that lost its log.
    */
-  takeRole(role: PeerRole): void {
-    const file = this.#clusterFile()
+  takeRole(role: StoredRole): void {
+    const { trusted: _trusted, ...file } = this.#clusterFile()
+    const standing = standingOf(role)
     // One without a log in this incarnation has nothing to miss.
-    this.writeClusterFile({ ...file, role, ran: file.logged === file.incarnation ? file.ran : 0, clears: true })
-    this.#removeHeld()
+    this.writeClusterFile({ ...file, ...standing, ran: file.logged === file.incarnation ? file.ran : 0, clears: true })
+    this.#removeHeld(standing)
   }
 
   #clear(): void {
     const { clears, ...file } = this.#clusterFile()
     if (clears !== true) return
-    this.#removeHeld()
+    this.#removeHeld(file)
     this.writeClusterFile(file)
   }
 
-  #removeHeld(): void {
-    for (const path of [this.incoming, this.#condemned, this.journal, this.audit]) rmSync(path, { recursive: true, force: true })
+  #removeHeld(next: Standing): void {
+    // Nobody else has the audit log of this machine's API server, so it stays for as long as the machine is trusted.
+    const audit = isTrusted(next) ? [] : [this.audit]
+    for (const path of [this.incoming, this.#condemned, this.journal, ...audit]) rmSync(path, { recursive: true, force: true })
     this.firstTransactionDone()
     this.#keepIncarnations([])
   }
@@ -316,6 +321,7 @@ export class DataDirectory {
       left: lineage?.left ?? [],
       name: value['name'],
       role: peerRole(value['role']),
+      ...trustIn(value),
       zone: typeof value['zone'] === 'string' ? value['zone'] : '',
       ran: typeof value['ran'] === 'number' ? value['ran'] : 0,
       logged: typeof value['logged'] === 'number' ? value['logged'] : 0,
@@ -324,7 +330,7 @@ export class DataDirectory {
       ...(network === undefined ? {} : { network }),
       ...(tunnel === undefined ? {} : { tunnel }),
       peers: peers.map(({ peer, name, addresses, role, ...rest }) => ({
-        peer: String(peer), name: String(name), addresses: strings(addresses), ...(role === undefined ? {} : { role: peerRole(role) }), ...tunnelFields(rest),
+        peer: String(peer), name: String(name), addresses: strings(addresses), ...(role === undefined ? {} : { role: peerRole(role) }), ...trustIn(rest), ...tunnelFields(rest),
       })),
     }
   }
@@ -343,6 +349,9 @@ export class DataDirectory {
     for (const [name] of files) renameSync(join(this.path, `${name}.part`), join(this.path, name))
   }
 }
+
+/** The file is written by this machine alone, so the mark of a follower stands in it as it is. */
+const trustIn = ({ trusted }: Json): Pick<Standing, 'trusted'> => (trusted === true ? { trusted } : {})
 
 /** The first incarnation's folders have plain names. */
 const folderOf = (name: string, incarnation: number): string => (incarnation === 1 ? name : `${name}-${incarnation}`)

@@ -170,6 +170,9 @@ export const joinPerSecond = 10
 export const joinFrameBytes = 64 * 1024
 export const joinTimeoutMs = 20_000
 
+/** Up to so many members a newcomer is told of all: their records fit into one frame beside its certificates. */
+export const welcomeMembersMost = 64
+
 /** Whoever connects to join says so at once; silence for longer gives its place to others. */
 export const joinKnockTimeoutMs = 5_000
 
@@ -243,7 +246,7 @@ export const renewRetryMs = 1_000
  * them. `kubectl` does not trust the API at further ones.
  */
 export const guestAddressesMost = 4
-export const guestsAddressesMost = 1_024
+export const guestsAddressesMost = 2_560
 /** Guests that join or move within this time are named together: for each new certificate all servers of a peer begin anew to encrypt. */
 export const guestNamesMs = 10_000
 

@@ -1,5 +1,6 @@
 // Options of the peer zone, declared once; flags, environment and the reference page are generated from them.
 import type { OptionSpec } from '../base/options.ts'
+import { defaultHolderLostSeconds, defaultHolders } from './holders/limits.ts'
 import { highestLevel } from './limits.ts'
 
 export const peerOptions = {
@@ -18,6 +19,26 @@ export const peerOptions = {
     least: 1,
     most: 7,
     help: 'Highest number of voters that Shoal chooses. With more voters the cluster survives more losses at once, and each write waits for more disks.',
+  },
+  holders: {
+    name: 'holders',
+    type: 'integer',
+    default: defaultHolders,
+    unit: 'peers',
+    least: 1,
+    most: 10_000,
+    hidden: true,
+    help: 'So many machines hold the state, and further trusted ones follow: with fewer, a small cluster plays a large one.',
+  },
+  holderLostSeconds: {
+    name: 'holder-lost-seconds',
+    type: 'integer',
+    default: defaultHolderLostSeconds,
+    unit: 'seconds',
+    least: 1,
+    most: 86_400,
+    hidden: true,
+    help: 'A follower takes the place of a holder that is gone for so long.',
   },
   zone: {
     name: 'zone',

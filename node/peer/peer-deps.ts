@@ -21,7 +21,7 @@ export interface PeerDeps {
   readonly failed: (error: Error) => void
   /** A person had this peer chosen to recover the cluster alone: the daemon stops, calls `recoverAlone`, and starts again. */
   readonly recover: () => void
-  /** This machine has become a guest or a full peer, and its disk is fit for that: the daemon must end and be started anew. */
+  /** This machine has another role, and its disk is fit for that: the daemon must end and be started anew. */
   readonly roleChanged: () => void
   readonly machine?: PeerMachine
 }
@@ -49,4 +49,6 @@ export interface PeerSettings extends CoreSettings {
   readonly version: string
   /** The highest feature level of this build, unless a test plays an older or a newer one. */
   readonly featureLevel?: number
+  /** So many machines hold the state, unless a test plays a large cluster with fewer. */
+  readonly holders?: number
 }

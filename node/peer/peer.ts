@@ -1,9 +1,10 @@
 // The peer as the rest of the daemon sees it: it starts the peer thread, applies what is committed, answers the thread's
 // questions from the state, and offers agreement, membership, works, invitations and leaving to the main thread.
 // It decides nothing about consensus; that is the engine's, behind the link.
+import { isDeepStrictEqual } from 'node:util'
 import { unreachable } from '../../protocol/base/assert.ts'
 import type { PeerId } from '../../protocol/base/ids.ts'
-import type { PeerRole } from '../../protocol/base/roles.ts'
+import { type StoredRole, storedRole } from '../../protocol/base/roles.ts'
 import type { EngineStatus, PeerRecord } from '../../protocol/engine/types.ts'
 import type { Transaction, TransactionResult } from '../../protocol/message/transaction.ts'
 import { every, type Timer } from '../base/clock.ts'
@@ -164,7 +165,7 @@ export class Peer implements Startable {
       authorities: file.role === 'witness' ? () => this.signing.authorities() : undefined,
     })
     this.rotation = new Rotation({ store, clock, logger, keys: this.keys, commit }, self, cluster)
-    const desk = new JoinDesk({ store, clock, logger, keys: this.keys, signing: this.signing, commit, answers: async (peer) => peer === self || 'frame' in await ask(peer, Buffer.from('{}')) }, { cluster, lineage: { incarnation, left }, self })
+    const desk = new JoinDesk({ store, clock, logger, keys: this.keys, signing: this.signing, commit, answers: async (peer) => peer === self || 'frame' in await ask(peer, Buffer.from('{}')) }, { cluster, lineage: { incarnation, left }, self, holders: settings.holders })
     this.survivors = new Survivors({
       directory: deps.directory, store, clock, logger, members: this.members, version: settings.version,
       identity: () => this.identity, status: () => this.status(), peers: () => this.#peers,
@@ -399,10 +400,10 @@ export class Peer implements Startable {
     this.#checkLevel()
     this.#followAuthority()
     if (readRemoved(store).includes(this.peerId)) this.#wasRemoved(this.identity.file.name)
-    const changed = JSON.stringify(system.peers) !== JSON.stringify(this.#peers)
+    const changed = !isDeepStrictEqual(system.peers, this.#peers)
     this.#peers = system.peers
     this.members.agreed(system.peers)
-    if ((system.peers.find(({ peer }) => peer === this.peerId)?.role ?? this.identity.file.role) !== this.identity.file.role) void this.role.doubt()
+    if (storedRole(system.peers.find(({ peer }) => peer === this.peerId) ?? this.identity.file) !== storedRole(this.identity.file)) void this.role.doubt()
     if (changed && system.peers.length > 0) this.#identity.remember(system.peers)
     this.#identity.noteLevel(agreedLevel(this.#deps.store))
     this.#deps.machine?.tableChanged()
@@ -424,8 +425,8 @@ export class Peer implements Startable {
   }
 
   /** What is on its disk is of the former role, and so is all that runs. */
-  async #takeRole(role: PeerRole): Promise<void> {
-    this.#deps.logger.warn('this machine has another role in the cluster; the daemon ends, to be started in it', { role, was: this.identity.file.role })
+  async #takeRole(role: StoredRole): Promise<void> {
+    this.#deps.logger.warn('this machine has another role in the cluster; the daemon ends, to be started in it', { role, was: storedRole(this.identity.file) })
     await this.stop()
     this.#deps.directory.takeRole(role)
     this.#deps.roleChanged()

@@ -4,12 +4,12 @@ import type { PeerRecord, SystemState } from '../../protocol/engine/types.ts'
 import { assignmentPrefix, dataKeysPrefix, featureLevelKey, levelsPrefix, peerNamesPrefix, peersPrefix, removedPrefix, timeKey, upgradePrefix, upgradeReportsPrefix } from '../../protocol/state/rows.ts'
 import type { Assignment } from '../../protocol/message/ownership.ts'
 import type { Condition, Write } from '../../protocol/message/transaction.ts'
-import { peerRole, standingOf, type PeerRole } from '../../protocol/base/roles.ts'
+import { peerRole, standingOf, storedRole, type PeerRole } from '../../protocol/base/roles.ts'
 import { readTunnelPlace } from '../../protocol/base/tunnel-place.ts'
 import { type ClusterNetwork, earlierNetwork } from '../base/cluster-network.ts'
 import { readNetwork } from '../objects/cluster-ranges.ts'
 import type { InvitationRecord } from '../identity/invitation.ts'
-import type { StateReader } from '../store/types.ts'
+import type { StateReader, StoredValue } from '../store/types.ts'
 
 /** Everything of the protocol's own lies under this; the only keys whose change the engine hears of. */
 export const systemPrefix = '/shoal/'
@@ -141,6 +141,12 @@ export function peerRecord(value: Json | undefined): PeerRecord | undefined {
   }
 }
 
+/** The reverse of `peerRecord`. */
+export function storedRecord(record: PeerRecord): Json {
+  const { trusted: _trusted, ...fields } = record
+  return { ...fields, role: storedRole(record) }
+}
+
 /** What a record, or its copy in the cluster file, says of the tunnel. */
 export function tunnelFields(value: Json): Pick<PeerRecord, 'tunnel' | 'endpoints'> {
   const tunnel = readTunnelPlace(value['tunnel'])
@@ -174,16 +180,36 @@ export function isUpgrading(store: StateReader): boolean {
   return wish !== undefined && (wish['reached'] !== true || wish['turn'] !== undefined)
 }
 
+/** Rows of the state are never changed, so each of a thousand is decoded once, and one that is the same gives the same record. */
+const decoded = new WeakMap<StoredValue, PeerRecord | undefined>()
+
+function recordIn(row: StoredValue | undefined): PeerRecord | undefined {
+  if (row === undefined) return undefined
+  if (!decoded.has(row)) decoded.set(row, peerRecord(parseObject(row.value)))
+  return decoded.get(row)
+}
+
+/** The member of this id. */
+export const readPeer = (store: Pick<StateReader, 'get'>, peer: string): PeerRecord | undefined => recordIn(store.get(peerKeyOf(peer)))
+
+/** The member of this name. Guests do not keep the rows by which it is found. */
+export function readPeerNamed(store: Pick<StateReader, 'get'>, name: string): PeerRecord | undefined {
+  const row = store.get(nameKeyOf(name))
+  const peer: unknown = row === undefined ? undefined : JSON.parse(new TextDecoder().decode(row.value))
+  return typeof peer === 'string' ? readPeer(store, peer) : undefined
+}
+
 /** All peers of the agreed table, by name. */
 export function readPeers(store: StateReader): readonly PeerRecord[] {
-  const records = store.range(peersPrefix).items.map((item) => peerRecord(parseObject(item.value)))
+  const records = store.range(peersPrefix).items.map(recordIn)
   return records.filter((record) => record !== undefined).sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 
-/** What the engine needs to know of the agreed state: the members and who does which work. Broken records are left out. */
+/** What the engine needs to know of the agreed state: the members, who does which work, and the feature level. Broken records are left out. */
 export function readSystem(store: StateReader): SystemState {
   const assignments = store.range(assignmentPrefix).items.map((item) => assignmentRecord(parseObject(item.value)))
-  return { peers: readPeers(store), assignments: assignments.filter((record) => record !== undefined) }
+  const level = parseNumber(store.get(featureLevelKey)?.value) ?? 0
+  return { peers: readPeers(store), assignments: assignments.filter((record) => record !== undefined), level }
 }
 
 /** Members that took the place of an id whose log was lost, and when (wall clock, ms). */

@@ -24,7 +24,7 @@ export interface PeerLog {
 }
 
 /** A peer that we may talk to before the agreed table says more. */
-export type KnownPeer = Pick<PeerRecord, 'peer' | 'name' | 'addresses'> & Partial<Pick<PeerRecord, 'role' | 'tunnel' | 'endpoints'>>
+export type KnownPeer = Pick<PeerRecord, 'peer' | 'name' | 'addresses'> & Partial<Pick<PeerRecord, 'role' | 'trusted' | 'tunnel' | 'endpoints'>>
 
 /** What the peer thread needs to begin. */
 export interface CoreOptions {

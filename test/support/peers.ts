@@ -11,6 +11,7 @@ import { systemClock } from '../../node/platform/clock.ts'
 import { atEndOfTurn } from '../../node/platform/turn.ts'
 import { DataDirectory } from '../../node/peer/data-directory.ts'
 import { incarnationLeft } from '../../node/peer/errors.ts'
+import { defaultHolders } from '../../node/peer/holders/limits.ts'
 import { highestLevel } from '../../node/peer/limits.ts'
 import { initCluster } from '../../node/peer/joining/new-cluster.ts'
 import { invite, type InvitationTerms } from '../../node/peer/joining/invitations.ts'
@@ -52,6 +53,8 @@ export interface TestPeer {
 
 export interface TestClusterOptions {
   readonly maxVoters?: number
+  /** So many hold the state; further ones that are trusted follow. */
+  readonly holders?: number
   readonly logger?: Logger
   /** Of all peers together. */
   readonly metrics?: Metrics
@@ -69,6 +72,7 @@ export class TestCluster {
   readonly #logger: Logger
   readonly #metrics: Metrics
   readonly #maxVoters: number
+  readonly #holders: number
   readonly #threads: boolean
   readonly #clocksOffMs = new Map<string, number>()
   #starts = 0
@@ -77,6 +81,7 @@ export class TestCluster {
 
   constructor(options: TestClusterOptions = {}) {
     this.#maxVoters = options.maxVoters ?? 5
+    this.#holders = options.holders ?? defaultHolders
     this.#logger = options.logger ?? silentLogger
     this.#metrics = options.metrics ?? noMetrics
     this.#threads = options.threads ?? false
@@ -137,7 +142,7 @@ export class TestCluster {
     this.#addresses.set(name, listen)
     const start: PeerDeps['thread'] = this.#threads ? (core, ended) => new PeerThread().start(core, ended) : inline(this.#clockOf(name), logger, this.#metrics)
     const peer = new Peer({ store, directory, clock: this.#clockOf(name), logger, metrics: this.#metrics, thread: start, failed: (error) => this.#failed(name, error, logger), recover: () => { this.recovering.add(name) }, roleChanged: () => this.#restart(name) }, {
-      listen, advertise: [], maxVoters: this.#maxVoters, works: ['controllers', 'scheduler'], seed: 1 + this.#starts++, version: 'test', featureLevel,
+      listen, advertise: [], maxVoters: this.#maxVoters, holders: this.#holders, works: ['controllers', 'scheduler'], seed: 1 + this.#starts++, version: 'test', featureLevel,
     })
     const made = { name, directory, store, peer }
     this.peers.set(name, made)
@@ -196,7 +201,7 @@ export class TestCluster {
   /** Makes a machine a full peer or a guest; it starts again by itself. */
   async trust(name: string, trusted: boolean, through: string): Promise<void> {
     const { store, peer } = this.get(through)
-    await changeTrust({ store, clock, commit: peer.commit.bind(peer), voters: () => peer.voters(), keys: peer.keys }, name, trusted)
+    await changeTrust({ store, clock, commit: peer.commit.bind(peer), voters: () => peer.voters(), keys: peer.keys, holders: this.#holders }, name, trusted)
   }
 
   /** Closes what a start that failed has opened. */

@@ -17,7 +17,8 @@ const at = (peer: string, addresses: readonly string[]): readonly string[] => ad
 /** Before the state is opened: answers true when this peer has a new id now. `options.name` does not count, the old name stays. */
 export async function joinAnew(directory: DataDirectory, options: JoinOptions, clock: Clock, logger: Logger): Promise<boolean> {
   const { key: old, file, authority } = directory.read()
-  const others = file.peers.filter(({ peer }) => peer !== old.peerId)
+  // Guests and followers let nobody in.
+  const others = file.peers.filter(({ peer, role }) => peer !== old.peerId && role !== 'guest')
   // A lone peer is told by whoever opens its log that nobody has a copy.
   if (others.length === 0) return false
   const key = directory.spareKey() ?? await createPeerKey()

@@ -4,6 +4,7 @@
 // which takes the place of the old one in the same way. It never sees a socket; frames come from the door.
 import { randomBytes } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { standingOf, storedRole } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import { timeLevel } from '../../../protocol/message/limits.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
@@ -18,16 +19,18 @@ import { hostsOf, outerAddresses } from '../addresses.ts'
 import type { StateReader } from '../../store/types.ts'
 import type { ClusterKeys } from '../keys/cluster-keys.ts'
 import { featureLevelUnknown, noAgreement, noSigner } from '../errors.ts'
+import { defaultHolders } from '../holders/limits.ts'
+import { placeOfTrusted } from '../holders/places.ts'
 import { agreedLevel, levelUnchanged } from '../writes/feature-levels.ts'
 import {
-  encodeJson, readApplication, readKnock, type Application, type Challenge, type Knock, type Refusal, type Welcome,
+  encodeJson, encodeWelcome, readApplication, readKnock, type Application, type Challenge, type Knock, type Refusal, type Welcome,
 } from './join-messages.ts'
 import { invitationPublic, isSignedBy, type JoinProof } from './join-proof.ts'
-import { joinAgainMs, joinClockSkewMs, joinTimeoutMs } from '../limits.ts'
+import { joinAgainMs, joinClockSkewMs, joinTimeoutMs, welcomeMembersMost } from '../limits.ts'
 import type { Lineage } from '../lineage.ts'
 import {
-  agreedNetwork, dataKeyKeyOf, invitationKeyOf, invitationRecord, invitationUsesPrefix, levelKeyOf, nameKeyOf, parseObject, peerKeyOf, peerRecord, putJson, readPeers,
-  removedKeyOf, upgradeReportKeyOf,
+  agreedNetwork, dataKeyKeyOf, invitationKeyOf, invitationRecord, invitationUsesPrefix, levelKeyOf, nameKeyOf, parseObject, peerKeyOf, peerRecord, putJson, readPeer, readPeers,
+  removedKeyOf, storedRecord, upgradeReportKeyOf,
 } from '../records.ts'
 import type { Signing } from '../keys/signing.ts'
 import { locationOf, misfit, placeNewcomer } from './tunnel-places.ts'
@@ -47,6 +50,8 @@ export interface JoinDeskOptions {
   readonly cluster: string
   readonly lineage: Lineage
   readonly self: PeerId
+  /** So many machines hold the state. */
+  readonly holders?: number | undefined
 }
 
 interface Session {
@@ -60,12 +65,14 @@ export class JoinDesk {
   readonly #deps: JoinDeskDeps
   readonly #cluster: Lineage & { readonly cluster: string }
   readonly #self: PeerId
+  readonly #holders: number
   readonly #sessions = new Map<number, Session>()
 
   constructor(deps: JoinDeskDeps, options: JoinDeskOptions) {
     this.#deps = deps
     this.#cluster = { cluster: options.cluster, ...options.lineage }
     this.#self = options.self
+    this.#holders = options.holders ?? defaultHolders
   }
 
   /** The answer to one frame of a conversation. */
@@ -73,7 +80,7 @@ export class JoinDesk {
     this.#expire()
     const session = this.#sessions.get(number)
     this.#sessions.delete(number)
-    if (session !== undefined) return encodeJson(await this.#apply(session, readApplication(frame)))
+    if (session !== undefined) return encodeWelcome(await this.#apply(session, readApplication(frame)))
     const knock = readKnock(frame)
     return encodeJson(knock === undefined ? other('the request cannot be read; is it a newer version of shoal?') : this.#knocked(number, remote, knock))
   }
@@ -115,7 +122,7 @@ export class JoinDesk {
     const refusal = await this.#agree(session.remote, application, invitation, nowMs)
     if (refusal !== undefined) return refusal
     logger.info('a peer joined', { peer: session.remote, name: application.name, invitation: invitation.id })
-    return this.#welcome(session.remote, application, invitation.role, proof)
+    return this.#welcome(session.remote, application, proof)
   }
 
   /** A member that lost its log, and with it what it voted. Only the holder of the old key can say so. */
@@ -132,14 +139,12 @@ export class JoinDesk {
     }
     const refusal = await this.#replace(session.remote, application, instead)
     if (refusal !== undefined) return refusal
-    const role = this.#member(session.remote)?.role
-    if (role === undefined) return notYet
     this.#deps.logger.warn('a peer that lost its log joined anew', { peer: session.remote, name: application.name, instead })
-    return this.#welcome(session.remote, application, role, proof)
+    return this.#welcome(session.remote, application, proof)
   }
 
   #member(peer: PeerId): PeerRecord | undefined {
-    return peerRecord(parseObject(this.#deps.store.get(peerKeyOf(peer))?.value))
+    return readPeer(this.#deps.store, peer)
   }
 
   /** Use, name and peer in one transaction. Undefined when the peer is a member now, also when it already was. */
@@ -154,7 +159,8 @@ export class JoinDesk {
     if (application.level < agreed) return other(featureLevelUnknown.make({ agreed, known: application.level }).message)
     const placed = placeNewcomer(store, application)
     if ('why' in placed) return other(placed.why)
-    const record: PeerRecord = { peer, name, role: invitation.role, ...placed.location, zone }
+    const { role, conditions } = invitation.role === 'peer' ? placeOfTrusted(store, this.#holders) : { role: invitation.role, conditions: [] }
+    const record = storedRecord({ peer, name, ...standingOf(role), ...placed.location, zone })
     const uses = invitationUsesPrefix(invitation.id)
     const transaction: Transaction = {
       conditions: [
@@ -164,12 +170,13 @@ export class JoinDesk {
         { kind: 'absent', key: removedKeyOf(peer) },
         { kind: 'limit', prefix: uses, limit: invitation.uses },
         ...placed.conditions,
+        ...conditions,
         levelUnchanged(store),
       ],
       writes: [
         putJson(nameKeyOf(name), peer), putJson(peerKeyOf(peer), record), putJson(uses + peer, nowMs), putJson(levelKeyOf(peer), application.level),
         // Others do not keep the state, so they get no key to it.
-        ...(invitation.role === 'peer' ? [dataKey] : []),
+        ...(role === 'peer' ? [dataKey] : []),
       ],
     }
     return this.#commit(peer, application, transaction, [
@@ -226,20 +233,21 @@ export class JoinDesk {
       throw error
     }
     if (result.kind === 'applied') return undefined
-    // The level was raised meanwhile, or another machine has joined and may have taken the same address in the tunnel.
+    // The level was raised meanwhile, or another machine has joined and may have taken the same address in the tunnel, or the last place among the holders.
     if (result.condition >= refusals.length) return again()
     // Lost a race against its own earlier question: then it is a member, and that is what was asked.
     if (this.#member(peer)?.name === name) return undefined
     return refusals[result.condition] ?? other('the cluster changed meanwhile; try again')
   }
 
-  async #welcome(peer: PeerId, application: Application, role: PeerRecord['role'], proof: JoinProof): Promise<Welcome | Refusal> {
+  async #welcome(peer: PeerId, application: Application, proof: JoinProof): Promise<Welcome | Refusal> {
+    const member = this.#member(peer)
+    if (member === undefined) return notYet
     const { name, nodeCsr, servingCsr, hosts } = application
     try {
       const { node, serving } = await this.#deps.signing.node({ peer, name, hosts, nodeCsr, servingCsr }, { ...proof })
-      // A guest asks full peers for everything else.
-      const peers = readPeers(this.#deps.store).filter((record) => role !== 'guest' || record.role === 'peer' || record.peer === peer)
-      return { kind: 'welcome', role, nodeCertificate: node, servingCertificate: serving, peers }
+      const peers = firstKnown(member, readPeers(this.#deps.store))
+      return { kind: 'welcome', ...standingOf(storedRole(member)), nodeCertificate: node, servingCertificate: serving, peers }
     } catch (error) {
       // It is a member by now; asked again, it only has to be signed for.
       if (noSigner.is(error)) return { kind: 'refusal', code: 'noMajority', detail: error.message }
@@ -251,6 +259,12 @@ export class JoinDesk {
     const nowMs = this.#deps.clock.bootMs()
     for (const [number, session] of this.#sessions) if (nowMs - session.startedMs > joinTimeoutMs) this.#sessions.delete(number)
   }
+}
+
+/** The members that a newcomer is told of. A guest asks full peers for all others, and so does anybody if they do not fit into the answer. */
+function firstKnown(newcomer: PeerRecord, all: readonly PeerRecord[]): readonly PeerRecord[] {
+  if (newcomer.role !== 'guest' && all.length <= welcomeMembersMost) return all
+  return all.filter(({ role, peer }) => role === 'peer' || peer === newcomer.peer)
 }
 
 /** What the joiner signed besides its application. */

@@ -2,13 +2,13 @@
 // Readers check every field, since on this protocol either side may be a stranger.
 import { createHash } from 'node:crypto'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
-import { peerRole, type PeerRole } from '../../../protocol/base/roles.ts'
+import { type Standing, standingOf, storedRole } from '../../../protocol/base/roles.ts'
 import type { ClusterNetwork } from '../../base/cluster-network.ts'
 import { isTunnelKey } from '../../identity/tunnel-key.ts'
 import { readNetwork } from '../../objects/cluster-ranges.ts'
 import { joinAgainMostMs } from '../limits.ts'
 import { readLineage, type LeftIncarnation } from '../lineage.ts'
-import { isObject, parseObject, peerRecord, strings } from '../records.ts'
+import { isObject, parseObject, peerRecord, storedRecord, strings } from '../records.ts'
 
 /** The joiner knocks: which invitation, and what time it is there. */
 export interface Knock {
@@ -54,9 +54,8 @@ export interface Application {
 }
 
 /** The member lets the joiner in: its certificates (PEM) and the members that it can speak to. */
-export interface Welcome {
+export interface Welcome extends Standing {
   readonly kind: 'welcome'
-  readonly role: PeerRole
   readonly nodeCertificate: string
   readonly servingCertificate: string
   readonly peers: readonly PeerRecord[]
@@ -134,6 +133,12 @@ export function readApplication(frame: Uint8Array): Application | undefined {
   return { kind: 'apply', name, zone, level, addresses, hosts, nodeCsr, servingCsr, instead, signature, ...(isTunnelKey(value['tunnelKey']) ? { tunnelKey: value['tunnelKey'] } : {}) }
 }
 
+/** The answer to an application. Roles travel as they are stored. */
+export function encodeWelcome(answer: Welcome | Refusal): Uint8Array {
+  if (answer.kind === 'refusal') return encodeJson(answer)
+  return Buffer.from(JSON.stringify({ ...answer, role: storedRole(answer), trusted: undefined, peers: answer.peers.map(storedRecord) }))
+}
+
 /** Reads the answer to an application; undefined when it is neither a welcome nor a refusal. Broken records of peers are left out. */
 export function readWelcome(frame: Uint8Array): Welcome | Refusal | undefined {
   const value = parseObject(frame)
@@ -141,7 +146,7 @@ export function readWelcome(frame: Uint8Array): Welcome | Refusal | undefined {
   if (value?.['kind'] !== 'welcome' || typeof value['nodeCertificate'] !== 'string' || typeof value['servingCertificate'] !== 'string') return undefined
   const peers = Array.isArray(value['peers']) ? value['peers'].filter(isObject).map(peerRecord).filter((record) => record !== undefined) : []
   return {
-    kind: 'welcome', role: peerRole(value['role']),
+    kind: 'welcome', ...standingOf(value['role']),
     nodeCertificate: value['nodeCertificate'], servingCertificate: value['servingCertificate'], peers,
   }
 }

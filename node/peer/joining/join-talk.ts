@@ -4,6 +4,7 @@ import type { Libp2p } from 'libp2p'
 import { multiaddr } from '@multiformats/multiaddr'
 import { randomBytes } from 'node:crypto'
 import { connect } from 'node:net'
+import { standingOf, storedRole } from '../../../protocol/base/roles.ts'
 import type { Clock } from '../../base/clock.ts'
 import { timestamp } from '../../base/clock.ts'
 import { type ClusterNetwork, earlierNetwork } from '../../base/cluster-network.ts'
@@ -167,7 +168,7 @@ async function talk(conversation: Conversation, about: Talk): Promise<PeerIdenti
   verifyNodeCertificate(welcome.nodeCertificate, challenge.authority, applicant.key.peerId, challenge.wallMs)
   const tunnel = welcome.peers.find(({ peer }) => peer === applicant.key.peerId)?.tunnel
   const file = {
-    cluster: challenge.cluster, incarnation: challenge.incarnation, left: challenge.left, name: options.name, role: welcome.role, zone: options.zone, peers: welcome.peers, ran: 0, logged: 0,
+    cluster: challenge.cluster, incarnation: challenge.incarnation, left: challenge.left, name: options.name, ...standingOf(storedRole(welcome)), zone: options.zone, peers: welcome.peers, ran: 0, logged: 0,
     ...(network === undefined ? {} : { network }), ...(tunnel === undefined ? {} : { tunnel }),
   }
   return {

@@ -3,6 +3,7 @@
 // removed peer, and the others may need its vote for the change that does without it.
 // The voters are rearranged by the engine, which reads the table; Pods and the Node object are the controllers' matter.
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { isTrusted } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import type { Condition } from '../../../protocol/message/transaction.ts'
 import { delay } from '../../base/clock.ts'
@@ -54,7 +55,7 @@ export async function giveVoteUp(deps: RemovalDeps, name: string): Promise<void>
   }
 }
 
-/** Others remove a machine, whose disk may be in anybody's hands: what it had signed for people ends. `newKeys`: the keys that a full peer had are replaced. */
+/** Others remove a machine, whose disk may be in anybody's hands: what it had signed for people ends. `newKeys`: the keys that a trusted machine had are replaced. */
 export interface Loss {
   readonly newKeys: boolean
 }
@@ -70,10 +71,11 @@ export async function removePeer(deps: RemovalDeps, name: string, loss?: Loss): 
   if (record === undefined) throw peerUnknown.make({ name })
   if (isLastPeer(peers, name)) throw lastPeer.make({ name })
   await giveVoteUp(deps, name)
-  const { peer, role } = record
+  const { peer } = record
   const key = peerKeyOf(peer)
   const removedMs = deps.clock.wallMs()
-  const rotates = loss?.newKeys === true && role === 'peer'
+  // A follower may have held the keys, or had a backup with them.
+  const rotates = loss?.newKeys === true && isTrusted(record)
   const result = await deps.commit({
     conditions: [{ kind: 'present', key, live: false }],
     writes: [

@@ -1,32 +1,38 @@
 // Trusting a guest, and the reverse, while the machine runs: its record in the agreed table gets another role, and the data key comes or
 // goes with it in the same transaction. The machine sees that in the table, makes its disk fit for it and starts again.
 // What a machine had before it became a guest it may have kept: only a rotation of the keys ends that.
+import { isFollower, isUntrustedGuest, type StoredRole } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
-import type { Condition, Write } from '../../../protocol/message/transaction.ts'
+import type { Condition } from '../../../protocol/message/transaction.ts'
 import { guestLevel } from '../../../protocol/message/limits.ts'
 import { isApiName } from '../../identity/certificates.ts'
 import { guestsNotYet, lastTrustedPeer, noAgreement, peerUnknown, trustFixed } from '../errors.ts'
+import { defaultHolders } from '../holders/limits.ts'
+import { placeOfTrusted, roleWrites } from '../holders/places.ts'
 import type { ClusterKeys } from '../keys/cluster-keys.ts'
-import { dataKeyKeyOf, parseObject, peerKeyOf, putJson, readPeers, unchanged } from '../records.ts'
+import { dataKeyKeyOf, peerKeyOf, readPeers, unchanged } from '../records.ts'
 import { manageTimeoutMs } from './invitations.ts'
 import { giveVoteUp, noteLeaving, type RemovalDeps } from './removal.ts'
 
 export interface TrustDeps extends RemovalDeps {
   readonly keys: Pick<ClusterKeys, 'dataKeyFor'>
+  /** So many machines hold the state. */
+  readonly holders?: number | undefined
 }
 
 /**
- * Makes the machine of this name a full peer, or a guest; does nothing if it is one. Throws SHOAL_PEER_UNKNOWN, SHOAL_TRUST_FIXED,
+ * Makes the machine of this name trusted, or a guest; does nothing if it is that. It holds the state if there is a place, and follows otherwise. Throws SHOAL_PEER_UNKNOWN, SHOAL_TRUST_FIXED,
  * SHOAL_LAST_TRUSTED_PEER, SHOAL_VOTE_NEEDED, SHOAL_GUESTS_NOT_YET, SHOAL_NO_AGREEMENT.
  */
 export async function changeTrust(deps: TrustDeps, name: string, trusted: boolean): Promise<void> {
   const record = readPeers(deps.store).find((peer) => peer.name === name)
   if (record === undefined) throw peerUnknown.make({ name })
   if (record.role === 'witness') throw trustFixed.make({ name, why: 'it is a witness' })
-  if (trusted) return change(deps, record, 'peer')
+  if (trusted && isFollower(record)) return
+  if (trusted) return change(deps, record, record.role === 'peer' ? 'peer' : placeOfTrusted(deps.store, deps.holders ?? defaultHolders).role)
   if (isApiName(name)) throw trustFixed.make({ name, why: 'its name is one of the API, for which no guest may be taken' })
   otherFullPeer(deps, name)
-  if (record.role === 'guest') return
+  if (isUntrustedGuest(record)) return
   await giveVoteUp(deps, name)
   try {
     await change(deps, record, 'guest')
@@ -44,18 +50,16 @@ function otherFullPeer({ store }: TrustDeps, name: string): PeerRecord {
   return other
 }
 
-async function change(deps: TrustDeps, about: PeerRecord, role: 'peer' | 'guest'): Promise<void> {
+async function change(deps: TrustDeps, about: PeerRecord, role: StoredRole): Promise<void> {
   const { store, keys, commit } = deps
   const { peer, name } = about
   const key = peerKeyOf(peer)
-  const dataKey: Write | undefined = role === 'peer' ? keys.dataKeyFor(peer) : { kind: 'delete', key: dataKeyKeyOf(peer) }
-  if (dataKey === undefined) throw noAgreement.make({ reason: 'behind' })
+  const writes = roleWrites(store, keys, peer, role)
+  if (writes === undefined) throw noAgreement.make({ reason: 'behind' })
   const conditions: Condition[] = [{ kind: 'featureLevel', atLeast: guestLevel }, { kind: 'present', key, live: false }, unchanged(store, key)]
   // Two that become guests at once must not be the last two: the other one's data key would be gone.
-  if (role === 'guest') conditions.push({ kind: 'present', key: dataKeyKeyOf(otherFullPeer(deps, name).peer), live: false })
-  // The record as it is stored: a newer version may have put more into it than this one reads.
-  const record = { ...parseObject(store.get(key)?.value), role, leaving: undefined }
-  const result = await commit({ conditions, writes: [putJson(key, record), dataKey] }, manageTimeoutMs)
+  if (role !== 'peer') conditions.push({ kind: 'present', key: dataKeyKeyOf(otherFullPeer(deps, name).peer), live: false })
+  const result = await commit({ conditions, writes }, manageTimeoutMs)
   if (result.kind === 'applied') return
   if (result.condition === 0) throw guestsNotYet.make({})
   if (result.condition === 1) throw peerUnknown.make({ name })

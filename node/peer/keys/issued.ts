@@ -3,11 +3,12 @@
 // that a removed machine asked for end with it, since they may lie on its disk.
 import { createHash, X509Certificate } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { isUntrustedGuest } from '../../../protocol/base/roles.ts'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
 import { askedBy, certificatesIn } from '../../identity/certificates.ts'
 import type { StateReader, StoredValue } from '../../store/types.ts'
 import { expiredAtOnce, issuedMost } from '../limits.ts'
-import { parseObject, peerKeyOf, peerRecord, putJson, removedKeyOf, type Json } from '../records.ts'
+import { parseObject, putJson, readPeer, removedKeyOf, type Json } from '../records.ts'
 
 /** An `IssuedRecord` for each, by its fingerprint. */
 export const issuedPrefix = '/shoal/certificates/'
@@ -60,7 +61,7 @@ function isLost(store: Pick<StateReader, 'get'>, peer: PeerId): boolean {
 
 /** The same with the next rotation of the keys: that ends what a guest had signed while it was a full peer, too. */
 const endsWithKeys = (store: Pick<StateReader, 'get'>, peer: PeerId): boolean =>
-  isLost(store, peer) || peerRecord(parseObject(store.get(peerKeyOf(peer))?.value))?.role === 'guest'
+  isLost(store, peer) || isUntrustedGuest(readPeer(store, peer))
 
 /** All that were noted and hold. */
 export const readHeld = (store: StateReader): readonly IssuedRecord[] => readIssued(store).filter(({ askedBy: peer }) => !isLost(store, peer))

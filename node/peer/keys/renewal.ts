@@ -61,7 +61,10 @@ function isSignedBy(certificatePem: string, authorityPem: string): boolean {
 /** Whether a certificate is good for all of these IP addresses and DNS names. */
 export function servesUnder(certificatePem: string, addresses: readonly string[]): boolean {
   const certificate = new X509Certificate(certificatePem)
-  return addresses.every((address) => (isIP(address) === 0 ? certificate.checkHost(address) : certificate.checkIP(address)) !== undefined)
+  // Each check decodes all names, of which a large cluster has thousands.
+  const spelled = new Set(certificate.subjectAltName?.split(', '))
+  const names = (address: string): boolean => (isIP(address) === 0 ? certificate.checkHost(address) : certificate.checkIP(address)) !== undefined
+  return addresses.every((address) => spelled.has(`IP Address:${address}`) || names(address))
 }
 
 /** Certificates of a node for new keys, or for these. */

@@ -2,6 +2,7 @@
 // nothing is believed of what the asker says about itself. Nobody has anything signed for another peer, except who lets a
 // machine in: that one shows what the newcomer signed. Pure but for its reads.
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { isFollower } from '../../../protocol/base/roles.ts'
 import type { NodeRequest } from '../../identity/certificates.ts'
 import { readUnsigned, tokenRefusal } from '../../identity/tokens.ts'
 import { clientSigner } from '../../identity/user-certificates.ts'
@@ -33,6 +34,7 @@ export function refusalOf(question: SignQuestion, from: PeerId, deps: RuleDeps, 
   if (asker === undefined) return 'it is no member of the cluster'
   if (question.what === 'authorities') return undefined
   if (question.what === 'node') return nodeRefusal(question, from, deps)
+  if (question.what === 'administrator' && isFollower(asker)) return undefined
   if (asker.role !== 'peer') return `a ${asker.role} takes no part in what the cluster does`
   switch (question.what) {
     case 'administrator':
