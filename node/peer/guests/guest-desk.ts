@@ -1,7 +1,8 @@
 // What a full peer does for guests: it tells them the table and their own role, and has agreed what they may write of themselves. Who may ask at all was
 // looked at before (question-rights.ts).
 import type { PeerId } from '../../../protocol/base/ids.ts'
-import type { PeerRole } from '../../../protocol/base/roles.ts'
+import { type StoredRole, storedRole } from '../../../protocol/base/roles.ts'
+import { sizeLevel } from '../../../protocol/message/limits.ts'
 import type { Condition, Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import { transactionOf } from '../../../protocol/state/machine.ts'
 import { keepsPlace, memberIn, mayPropose } from '../../../protocol/state/rights.ts'
@@ -9,7 +10,8 @@ import type { NoAgreement } from '../../base/agreed-state.ts'
 import type { StateReader } from '../../store/types.ts'
 import { noAgreement } from '../errors.ts'
 import { guestWriteMs } from '../limits.ts'
-import { clusterKey, dataKeyKeyOf, parseObject, peerKeyOf } from '../records.ts'
+import { clusterKey, dataKeyKeyOf, parseObject, peerKeyOf, readPeer, unchanged } from '../records.ts'
+import { agreedLevel } from '../writes/feature-levels.ts'
 import { roleAnswer } from './own-role.ts'
 import { tableAnswer } from './table-messages.ts'
 import { TableNews, type TableNewsDeps } from './table-news.ts'
@@ -58,7 +60,7 @@ export class GuestDesk {
   }
 
   /** Undefined while nobody can be sure of it. */
-  async #roleOf(peer: PeerId): Promise<PeerRole | undefined> {
+  async #roleOf(peer: PeerId): Promise<StoredRole | undefined> {
     const { store, barrier } = this.#deps
     try {
       await barrier(guestWriteMs)
@@ -66,8 +68,8 @@ export class GuestDesk {
       if (!noAgreement.is(error)) throw error
       return undefined
     }
-    const record = store.get(peerKeyOf(peer))
-    return record === undefined ? undefined : memberIn(record.value)?.role
+    const record = readPeer(store, peer)
+    return record === undefined ? undefined : storedRole(record)
   }
 
   #tell(have: unknown): Uint8Array {
@@ -89,7 +91,9 @@ export class GuestDesk {
     // The log knows it as a write of this peer, which may write everything. Who was trusted meanwhile has a data key, and what it wrote as
     // a guest would make it one again.
     const own = transaction.conditions.length
-    const conditions: readonly Condition[] = [...transaction.conditions, { kind: 'present', key, live: false }, { kind: 'absent', key: dataKeyKeyOf(from) }]
+    // A follower has no data key, so only its record tells that its trust came or went meanwhile.
+    const sameTrust = agreedLevel(store) >= sizeLevel && transaction.writes.some((write) => write.key === key) ? [unchanged(store, key)] : []
+    const conditions: readonly Condition[] = [...transaction.conditions, { kind: 'present', key, live: false }, ...sameTrust, { kind: 'absent', key: dataKeyKeyOf(from) }]
     try {
       const result = await commit({ ...transaction, conditions }, guestWriteMs)
       if (result.kind === 'applied' || result.condition < own) return result

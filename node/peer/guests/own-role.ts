@@ -1,6 +1,6 @@
 // As what this machine belongs to the cluster may change while it runs. It may be told so by a table that is old, and what it would give up for
 // that is gone for good; so it asks a full peer that has made sure to know the newest state, until one answers.
-import type { PeerRole } from '../../../protocol/base/roles.ts'
+import type { StoredRole } from '../../../protocol/base/roles.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { roleAskMs } from '../limits.ts'
 import { parseObject } from '../records.ts'
@@ -9,20 +9,20 @@ import type { FullPeers } from './full-peers.ts'
 const question = Buffer.from(JSON.stringify({ what: 'role' }))
 
 /** The answer to whoever has this role. */
-export const roleAnswer = (role: PeerRole | undefined): Uint8Array => Buffer.from(JSON.stringify({ role }))
+export const roleAnswer = (role: StoredRole | undefined): Uint8Array => Buffer.from(JSON.stringify({ role }))
 
-const roles: readonly PeerRole[] = ['peer', 'witness', 'guest']
+const roles: readonly StoredRole[] = ['peer', 'witness', 'guest', 'follower']
 
 export interface OwnRoleDeps {
   readonly clock: Pick<Clock, 'after'>
   readonly peers: Pick<FullPeers, 'ask'>
   /** It is another one. Called once. */
-  readonly changed: (role: PeerRole) => void
+  readonly changed: (role: StoredRole) => void
 }
 
 export class OwnRole {
   readonly #deps: OwnRoleDeps
-  #role: PeerRole
+  #role: StoredRole
   #isAsking = false
   /** The answer that is under way may be older than the latest doubt. */
   #isDoubtedAgain = false
@@ -30,13 +30,13 @@ export class OwnRole {
   #again: Timer | undefined
 
   /** `role`: as what it runs. */
-  constructor(deps: OwnRoleDeps, role: PeerRole) {
+  constructor(deps: OwnRoleDeps, role: StoredRole) {
     this.#deps = deps
     this.#role = role
   }
 
   /** As what this machine runs, or the other role that a full peer has confirmed since. */
-  get confirmed(): PeerRole {
+  get confirmed(): StoredRole {
     return this.#role
   }
 

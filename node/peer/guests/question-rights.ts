@@ -1,9 +1,10 @@
 // What a member may ask of a full peer, by what it is in the agreed table. Each answer has rules of its own besides: for whom something is
 // signed, and what may be written, is looked at there. Pure.
-import type { PeerRole } from '../../../protocol/base/roles.ts'
+import type { PeerRole, StoredRole } from '../../../protocol/base/roles.ts'
 import { parseObject } from '../records.ts'
 
-type Row = { readonly [asker in PeerRole | 'unknown']: boolean }
+/** A follower may what a guest may, unless the row says otherwise. */
+type Row = { readonly [asker in PeerRole | 'unknown']: boolean } & { readonly follower?: boolean }
 
 const everybody: Row = { peer: true, witness: true, guest: true, unknown: true }
 const fullPeers: Row = { peer: true, witness: false, guest: false, unknown: false }
@@ -26,7 +27,7 @@ const questions: { readonly [what: string]: Row } = {
   // Certificates of the asker itself, and of whom it lets in; and what they are verified by.
   node: everybody,
   authorities: forGuests,
-  administrator: signed, 'front-proxy': signed, user: signed, token: signed,
+  administrator: { ...signed, follower: true }, 'front-proxy': signed, user: signed, token: signed,
   state: notGuests,
   recover: notGuests,
   'full-disk': notGuests,
@@ -39,9 +40,10 @@ const questions: { readonly [what: string]: Row } = {
 export const refusedAnswer = (name: string): Uint8Array => Buffer.from(JSON.stringify({ refused: `${name} may not ask for this`, isUnread: true }))
 
 /** What a question is that its asker may not ask; undefined if it may. `role`: undefined for one that is not in the table. */
-export function refusedQuestion(frame: Uint8Array, role: PeerRole | undefined): string | undefined {
+export function refusedQuestion(frame: Uint8Array, role: StoredRole | undefined): string | undefined {
   const { what, kind } = parseObject(frame) ?? {}
   const name = typeof what === 'string' ? what : kind
   if (typeof name !== 'string' || !Object.hasOwn(questions, name)) return undefined
-  return questions[name]?.[role ?? 'unknown'] === false ? name : undefined
+  const row = questions[name]
+  return (row?.[role ?? 'unknown'] ?? row?.guest) === false ? name : undefined
 }
