@@ -32,6 +32,11 @@ export class Informers {
     return informer
   }
 
+  /** An informer of some objects that is not shared, for as long as its caller needs them: the caller starts and stops it. */
+  apart<T extends ApiObject>(type: ResourceType<T>, narrow: NonNullable<InformerOptions['narrow']>): Informer<T> {
+    return new InformerOfKind<T>(this.#deps, type, { ...this.#options, narrow })
+  }
+
   start(): void {
     this.#started = true
     for (const informer of this.#informers.values()) informer.start()

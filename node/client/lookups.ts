@@ -5,10 +5,10 @@ import type { ApiObject } from './types.ts'
 
 /** The lookups of one computation in one cache. */
 export class Lookups<T extends ApiObject> {
-  readonly #cache: ObjectCache<T>
+  readonly #cache: Pick<ObjectCache<T>, 'get'>
   readonly #asked = new Set<string>()
 
-  constructor(cache: ObjectCache<T>) {
+  constructor(cache: Pick<ObjectCache<T>, 'get'>) {
     this.#cache = cache
   }
 
