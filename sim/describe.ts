@@ -15,12 +15,15 @@ export function describeMessage(message: Message): string | undefined {
       return news.length === 0 ? undefined : `${message.body.kind} with ${news.join(', ')}`
     }
     case 'ownership':
-      return message.body.kind === 'leaseGrant' ? `grants lease ${message.body.sequence} of term ${message.body.term}` : undefined
+      return 'term' in message.body ? `grants ${message.body.kind === 'bulkGrant' ? 'bulk' : 'lease'} ${message.body.sequence} of term ${message.body.term}` : undefined
     case 'spreading':
       switch (message.body.kind) {
         case 'fetch': return `asks for entries ${message.body.from} to ${message.body.to}`
         case 'fetched': return `brings ${range(message.body.entries)}, has ${message.body.firstKept} to ${message.body.commit}`
         case 'digest': return `is at ${message.body.applied}`
+        case 'subscribe': return `subscribes after ${message.body.applied}`
+        case 'unsubscribe': return 'unsubscribes'
+        case 'pushed': return message.body.entries.length === 0 ? undefined : `pushes ${range(message.body.entries)}`
         default: return unreachable(message.body, 'spreading message')
       }
     default:

@@ -8,12 +8,14 @@ import type { ConnectionLoss } from '../membership/types.ts'
 import { planAssignments } from '../ownership/assignments.ts'
 import { createLeaseGrantor, createLeaseHolder } from '../ownership/lease.ts'
 import { Leader } from './leader.ts'
+import { LeaseRelay } from './lease-relay.ts'
 import { Leases } from './leases.ts'
 import { mirrorQuorumMs } from './limits.ts'
 import { inEnvelopes, Outbox } from './outbox.ts'
 import { Pace } from './pace.ts'
 import { Requests } from './requests.ts'
 import { Roster } from './roster.ts'
+import { isLarge } from './size.ts'
 import { Spreading } from './spreading.ts'
 import { Works } from './works.ts'
 import type { BootMs, PeerId, Term, WallMs } from '../base/ids.ts'
@@ -24,6 +26,7 @@ import type { Entry, SnapshotMark } from '../message/entry.ts'
 import type { GossipBatch, Message } from '../message/message.ts'
 import { takesNone } from '../message/ownership.ts'
 import type { OwnershipMessage, WorkReport } from '../message/ownership.ts'
+import type { Leadership } from '../message/spreading.ts'
 import type { ProposalId } from '../message/transaction.ts'
 import type { Applied, EngineOptions, EngineStatus, Kept, PeerEngine, Ready, Recovered } from './types.ts'
 
@@ -41,9 +44,11 @@ class Engine implements PeerEngine {
   readonly #spreading: Spreading
   readonly #requests: Requests
   readonly #leases: Leases
+  readonly #relay: LeaseRelay
   readonly #works: Works
   readonly #leader: Leader
   readonly #damaged: boolean
+  readonly #smallUpTo: number | undefined
   #nowMs: BootMs = 0
   #applied: number
   #durable: number
@@ -52,7 +57,7 @@ class Engine implements PeerEngine {
   #full = false
   #leaving = false
   /** Who led when we last heard of it, for peers that the leader does not feed. */
-  #hint: { readonly peer: PeerId; readonly term: Term } | undefined
+  #hint: Leadership | undefined
   #hintHeardMs: BootMs = -Infinity
   /** Which voter to ask next when nobody knows the leader. */
   #nextVoter = 0
@@ -63,6 +68,7 @@ class Engine implements PeerEngine {
     this.#applied = recovered.snapshot.index
     this.#durable = recovered.snapshot.index
     this.#damaged = !recovered.mayVote
+    this.#smallUpTo = options.smallUpTo
     const { self, cluster } = options
     const raft = this.#raft
     const outbox = this.#outbox
@@ -79,6 +85,9 @@ class Engine implements PeerEngine {
       mayHold: (peer) => roster.mayHold(peer),
       speaksForLog: (peer) => roster.speaksForLog(peer),
       heard: (peer) => roster.heardSince(peer, raft.leadsSinceMs ?? 0),
+      mayBeParent: (peer) => roster.record(peer)?.role === 'peer' && (roster.member(peer)?.state ?? 'alive') === 'alive',
+      leadership: () => this.#leadership(),
+      toldOf: (leadership) => this.#toldOf(leadership),
     })
     const firstContext = random.integer(0x100000) * 0x100000000
     this.#requests = new Requests(
@@ -91,7 +100,9 @@ class Engine implements PeerEngine {
       },
       firstContext,
     )
-    this.#leases = new Leases({ self, raft, outbox, holder: createLeaseHolder(), grantor: createLeaseGrantor() })
+    this.#relay = new LeaseRelay(outbox, firstContext)
+    const isMember = (peer: PeerId): boolean => roster.isMember(peer)
+    this.#leases = new Leases({ self, raft, outbox, holder: createLeaseHolder(), grantor: createLeaseGrantor(), relay: this.#relay, isMember })
     this.#works = new Works(self, options.works, planAssignments)
     const { maxVoters } = options
     const parts = { self, maxVoters, raft, outbox, roster, spreading: this.#spreading, leases: this.#leases, works: this.#works }
@@ -164,7 +175,12 @@ class Engine implements PeerEngine {
       if (this.#roster.isMember(from)) this.#leases.arrived(from, message)
       return
     }
+    if (message.kind === 'relayAsk' && this.#roster.isMember(from)) this.#relay.asked(from, message.sequence, this.#nowMs)
+    // Only a full peer speaks for others: anybody else could keep the lease of a dead machine going.
+    if (message.kind === 'bulkAsk' && this.#roster.record(from)?.role === 'peer') this.#leases.bulkArrived(from, message)
     if (!this.#roster.speaksForLog(from)) return
+    if (message.kind === 'bulkGrant') this.#relay.granted(from, message)
+    if (message.kind !== 'leaseGrant') return
     this.#lead(from, message.term)
     if (this.#healthy) this.#leases.granted(from, message, this.#nowMs)
   }
@@ -190,6 +206,7 @@ class Engine implements PeerEngine {
     for (const [peer, message] of this.#leases.takeArrived()) this.#leaseAsked(peer, message)
     const leader = this.#knownLeader()
     this.#requests.tick(nowMs, leader, roundTripMs)
+    this.#leases.tickBulks(leader, nowMs)
     if (this.#healthy && !this.#leaving) {
       const asked = this.#leases.tick(leader, this.#full ? takesNone : this.#reports, nowMs)
       if (asked !== undefined && leader === this.#self) this.#leaseAsked(this.#self, asked)
@@ -201,7 +218,7 @@ class Engine implements PeerEngine {
   }
 
   sleep(nowMs: BootMs): number {
-    return this.#pace.sleeps(nowMs, Math.min(this.#roster.membership.dueMs(), this.#raft.dueMs))
+    return this.#pace.sleeps(nowMs, Math.min(this.#roster.membership.dueMs(), this.#raft.dueMs, this.#spreading.dueMs, this.#leases.bulksDueMs))
   }
 
   #catchUpAsked = false
@@ -233,6 +250,7 @@ class Engine implements PeerEngine {
     this.#raft.compact(applied.durableIndex)
     const { system } = applied
     if (system === undefined) return
+    this.#spreading.resize(isLarge(system, this.#smallUpTo))
     for (const gone of this.#roster.agreed(system.peers, this.#nowMs)) this.#spreading.forget(gone)
     this.#outbox.works.push(...this.#works.agreed(system.assignments))
   }
@@ -248,6 +266,7 @@ class Engine implements PeerEngine {
     if (this.#roster.isPresent(peer) || peer === this.#knownLeader()) this.#hurryFor(peer)
     this.#raft.connectionLost(peer)
     this.#requests.lost(peer)
+    this.#spreading.connectionLost(peer, this.#nowMs)
     this.#roster.membership.connectionLost(peer, loss, this.#nowMs)
     this.#forgetHint(peer)
   }
@@ -299,6 +318,7 @@ class Engine implements PeerEngine {
     const raft = this.#raft.ready()
     if (raft !== undefined) this.#digestRaft(raft)
     if (this.#damaged) this.#catchUp()
+    this.#spreading.push()
     if (raft === undefined && this.#outbox.empty) return undefined
     const out = this.#outbox.take()
     if (raft === undefined) return { ...out, save: undefined, sendAfterSave: [], committed: [] }
@@ -354,6 +374,17 @@ class Engine implements PeerEngine {
 
   #knownLeader(): PeerId | undefined {
     return this.#raft.leader ?? this.#hint?.peer
+  }
+
+  #leadership(): Leadership | undefined {
+    if (!this.#hearsLeader()) return undefined
+    const { leader, term } = this.#raft
+    return leader === undefined ? this.#hint : { peer: leader, term }
+  }
+
+  /** Word at second hand says whom to ask, and not that it is at work. */
+  #toldOf(leadership: Leadership): void {
+    if (leadership.peer !== this.#self && leadership.term > (this.#hint?.term ?? 0)) this.#hint = leadership
   }
 
   #target(): PeerId | undefined {
@@ -432,7 +463,7 @@ class Engine implements PeerEngine {
 const nobody: ReadonlySet<PeerId> = new Set()
 
 /** A guest lives and asks for its lease. The log is not its business. */
-const isOfGuests = ({ zone, body }: Message): boolean => zone === 'membership' || body.kind === 'leaseAsk'
+const isOfGuests = ({ zone, body }: Message): boolean => zone === 'membership' || body.kind === 'leaseAsk' || body.kind === 'relayAsk'
 
 /** The context of the engine's own read; the driver's contexts are not negative. */
 const catchUpContext = -1

@@ -1,12 +1,14 @@
 // Peer leases between the ownership machines and consensus: every peer asks the leader, and the leader answers only after
 // a majority has confirmed, in a round begun after the request came in, that it still leads (the round machinery of reads).
-import type { BootMs, PeerId } from '../base/ids.ts'
+// In a large cluster machines without a log ask through a relay (lease-relay.ts), and the leader answers whole bulks by the same rule.
+import type { BootMs, PeerId, Term } from '../base/ids.ts'
 import type { Raft } from '../consensus/raft.ts'
 import type { ReadResult } from '../consensus/types.ts'
 import { noWorks } from '../message/ownership.ts'
-import type { OwnershipMessage, WorkReport } from '../message/ownership.ts'
-import { maxWaitingPeers } from '../ownership/limits.ts'
+import type { BulkAsk, OwnershipMessage, WorkReport } from '../message/ownership.ts'
+import { bulkRoundMs, maxWaitingBulks, maxWaitingPeers } from '../ownership/limits.ts'
 import type { LeaseGrantor, LeaseHolder } from '../ownership/types.ts'
+import type { LeaseRelay } from './lease-relay.ts'
 import type { Outbox } from './outbox.ts'
 
 type LeaseAsk = OwnershipMessage & { readonly kind: 'leaseAsk' }
@@ -20,6 +22,21 @@ export interface LeasesDeps {
   readonly outbox: Outbox
   readonly holder: LeaseHolder
   readonly grantor: LeaseGrantor
+  readonly relay: LeaseRelay
+  /** Whether the agreed state has it. */
+  readonly isMember: (peer: PeerId) => boolean
+}
+
+interface Bulk {
+  readonly from: PeerId
+  readonly message: BulkAsk
+}
+
+/** Bulks that came before `stampMs`, and wait for a round that began then. */
+interface BulkRound {
+  readonly stampMs: BootMs
+  readonly term: Term
+  readonly bulks: readonly Bulk[]
 }
 
 /** Both sides of the leases of one peer. */
@@ -34,6 +51,10 @@ export class Leases {
   #granted: LeaseGrants = []
   /** Requests that came since the last tick. */
   readonly #arrived = new Map<PeerId, LeaseAsk>()
+  /** Bulks that came since the last round for bulks began. */
+  readonly #bulks: Bulk[] = []
+  #bulkRounds: BulkRound[] = []
+  #nextBulkRoundMs: BootMs = 0
 
   constructor(deps: LeasesDeps) {
     this.#deps = deps
@@ -67,7 +88,7 @@ export class Leases {
   asked(peer: PeerId, message: LeaseAsk, nowMs: BootMs): void {
     const { raft, grantor } = this.#deps
     if (!raft.isLeader) return
-    this.#stampMs = Math.max(nowMs, this.#stampMs + 0.001)
+    this.#stamp(nowMs)
     // A lease that is renewed lasts for longer than the next heartbeats take.
     const isPatient = this.#askedMs.has(peer)
     this.#askedMs.set(peer, nowMs)
@@ -77,11 +98,53 @@ export class Leases {
     raft.read({ from: peer, context: this.#stampMs, purpose: 'lease', applied: 0, isPatient })
   }
 
+  #stamp(nowMs: BootMs): BootMs {
+    this.#stampMs = Math.max(nowMs, this.#stampMs + 0.001)
+    return this.#stampMs
+  }
+
+  /** A bulk came in. It waits for a tick, as a single request does. */
+  bulkArrived(from: PeerId, message: BulkAsk): void {
+    if (this.#bulks.length < maxWaitingBulks) this.#bulks.push({ from, message })
+  }
+
+  /** Only right after the clock was read: asks `leader` as a relay, and as the leader begins a round for the bulks that have come. */
+  tickBulks(leader: PeerId | undefined, nowMs: BootMs): void {
+    const { self, raft, relay, outbox } = this.#deps
+    const own = relay.due(leader, nowMs)
+    if (own !== undefined && leader === self) this.bulkArrived(self, own)
+    else if (own !== undefined && leader !== undefined) outbox.ownership(leader, own)
+    if (this.#bulks.length === 0 || nowMs < this.#nextBulkRoundMs) return
+    this.#nextBulkRoundMs = nowMs + bulkRoundMs
+    const round = { stampMs: this.#stamp(nowMs), term: raft.term, bulks: this.#bulks.splice(0) }
+    if (raft.read({ from: self, context: round.stampMs, purpose: 'lease', applied: 0 })) this.#bulkRounds.push(round)
+  }
+
+  /** When `tickBulks` has something to do. */
+  get bulksDueMs(): BootMs {
+    return Math.min(this.#deps.relay.dueMs, this.#bulks.length > 0 ? this.#nextBulkRoundMs : Infinity)
+  }
+
+  #grantBulks({ term, bulks }: BulkRound, nowMs: BootMs): void {
+    const { self, grantor, relay, outbox, isMember } = this.#deps
+    for (const { from, message: { sequence, peers } } of bulks) {
+      grantor.renewed(peers.filter(isMember), nowMs)
+      // A machine that was removed gets no lease any more, also if its relay has not heard of that.
+      const refused = peers.filter((peer) => !isMember(peer))
+      const grant = { kind: 'bulkGrant', sequence, term, refused } as const
+      if (from === self) relay.granted(self, grant)
+      else outbox.ownership(from, grant)
+    }
+  }
+
   /** Leader: a round that began after a request was confirmed. */
   confirmed(result: ReadResult, nowMs: BootMs): void {
     const { self, raft, holder, grantor, outbox } = this.#deps
-    if (result.index === undefined) return
     const sinceMs = result.request.context
+    const round = this.#bulkRounds.find(({ stampMs }) => stampMs === sinceMs)
+    if (round !== undefined) this.#bulkRounds = this.#bulkRounds.filter((other) => other !== round)
+    if (result.index === undefined) return
+    if (round !== undefined) return this.#grantBulks(round, Math.max(nowMs, sinceMs))
     for (const { to, message } of grantor.majorityHeard(sinceMs, Math.max(nowMs, sinceMs))) {
       if (to === self) holder.granted(self, message, nowMs)
       else if (result.request.isPatient === true && raft.isMember(to)) this.#granted.push({ to, message })
@@ -111,11 +174,13 @@ export class Leases {
   elected(peers: readonly PeerId[], term: number, nowMs: BootMs): void {
     this.#askedMs.clear()
     this.#unable.clear()
+    this.#bulkRounds = []
     this.#deps.grantor.elected(peers, nowMs, term)
   }
 
   deposed(): void {
     this.#granted = []
+    this.#bulkRounds = []
     this.#deps.grantor.deposed()
   }
 

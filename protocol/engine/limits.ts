@@ -84,6 +84,25 @@ export const digestMs = 10_000
 /** The leader greets a mirror that it has not heard yet this often. */
 export const greetMs = 1000
 
+/** Children of a peer in the tree of a large cluster. More: each parent sends more; fewer: entries take more hops. */
+export const treeFanout = 3
+
+/** A mirror renews its subscription this often, and takes another parent if the last renewal was not answered. */
+export const subscribeMs = 2000
+
+/** A subscription that is not renewed ends after this long. */
+export const subscriptionMs = 3 * subscribeMs
+
+/** An entry that is known to be committed is left to the tree for so long, and so many round trips. Then it is fetched. */
+export const treePatienceMs = 300
+export const treeRoundTrips = 3
+
+/** A parent that failed is avoided for so long. Shorter: its children stall again and again; longer: others have more children meanwhile. */
+export const avoidParentMs = 30_000
+
+/** The leader of a large cluster tells each mirror this often how far it is: by that a mirror finds out that its parent lags. */
+export const treeDigestMs = 2000
+
 /** A mirror without word from the leader for so long says that it has no quorum. */
 export const mirrorQuorumMs = 5000
 

@@ -1,16 +1,20 @@
 // Spreading brings committed entries to those whom the leader does not feed itself. The leader's side packs what was
 // committed into batches and publishes each twice; a mirror's side puts runs of entries in order, fetches holes from any
 // peer, and says every 10 s how far it is. Only entries that are known to be committed pass through here (P20, P21).
+// In a large cluster the leader publishes only that it leads, and entries travel along a tree (tree.ts).
 import { chainOf } from '../message/chain.ts'
 import { entryBytes } from '../consensus/log.ts'
 import * as limits from './limits.ts'
+import { Subscribers } from './subscribers.ts'
+import { Subscription } from './subscription.ts'
 import type { BootMs, ClusterId, LogIndex, PeerId } from '../base/ids.ts'
 import type { Random } from '../base/random.ts'
 import type { Raft } from '../consensus/raft.ts'
 import type { Entry } from '../message/entry.ts'
 import type { GossipBatch } from '../message/message.ts'
-import type { SpreadingMessage } from '../message/spreading.ts'
+import type { Leadership, SpreadingMessage } from '../message/spreading.ts'
 import type { Outbox } from './outbox.ts'
+import type { Tree } from './tree.ts'
 
 export interface SpreadingDeps {
   readonly self: PeerId
@@ -28,6 +32,12 @@ export interface SpreadingDeps {
   readonly speaksForLog: (peer: PeerId) => boolean
   /** Has this peer said anything since the leader was elected? */
   readonly heard: (peer: PeerId) => boolean
+  /** Whether it is a full peer of the agreed table and seems alive. */
+  readonly mayBeParent: (peer: PeerId) => boolean
+  /** Who leads, if this peer hears it. */
+  readonly leadership: () => Leadership | undefined
+  /** The parent says who leads. */
+  readonly toldOf: (leadership: Leadership) => void
 }
 
 /** Both sides of spreading; which one is at work follows from who leads. */
@@ -55,9 +65,42 @@ export class Spreading {
   /** When each peer was last asked for entries, or told how far this one is: nobody else may bring any. */
   readonly #askedMs = new Map<PeerId, BootMs>()
   #nextGreetMs: BootMs = 0
+  #nextTreeDigestMs: BootMs = 0
+  /** In a large cluster: what was committed when this peer learnt that it is one. */
+  #largeFrom: LogIndex | undefined
+  readonly #subscribers: Subscribers
+  readonly #subscription: Subscription
 
   constructor(deps: SpreadingDeps) {
     this.#deps = deps
+    this.#subscribers = new Subscribers(deps)
+    this.#subscription = new Subscription(deps)
+  }
+
+  /** The agreed state says whether the cluster is large. */
+  resize(isLarge: boolean): void {
+    this.#largeFrom = isLarge ? (this.#largeFrom ?? this.#deps.raft.commit) : undefined
+  }
+
+  /** When the tree needs the next tick. */
+  get dueMs(): BootMs {
+    return this.#subscribers.isPending ? 0 : this.#subscription.dueMs(this.#wanted)
+  }
+
+  /** Passes on to the children in the tree what was committed. */
+  push(): void {
+    this.#subscribers.push()
+  }
+
+  connectionLost(peer: PeerId, nowMs: BootMs): void {
+    this.#subscription.lost(peer, nowMs)
+  }
+
+  /** The tree in which this peer needs a parent, if it does. */
+  #tree(): Tree | undefined {
+    const { self, raft, mirrors, mayBeParent } = this.#deps
+    if (this.#largeFrom === undefined || raft.isLeader || raft.isMember(self)) return undefined
+    return { voters: raft.configuration.voters.filter(mayBeParent), mirrors: mirrors().filter(mayBeParent) }
   }
 
   /** How many runs wait behind a hole. */
@@ -68,6 +111,8 @@ export class Spreading {
   tick(nowMs: BootMs, roundTripMs = 0): void {
     this.#roundTripMs = roundTripMs
     this.#nowMs = nowMs
+    this.#subscribers.tick(nowMs)
+    this.#subscription.tick(this.#tree(), this.#wanted, nowMs, roundTripMs)
     if (this.#deps.raft.isLeader) {
       this.#publishDue(nowMs)
       this.#greet(nowMs)
@@ -96,6 +141,8 @@ export class Spreading {
       const due = this.#again.shift()
       if (due !== undefined) outbox.publish.push(due.batch)
     }
+    // Mirrors must have heard who leads, and that they need a parent now. The tree brings the rest.
+    if (this.#published >= Math.max(this.#largeFrom ?? Infinity, raft.leadsFrom ?? 0)) this.#published = commit
     if (commit > this.#published) this.#pendingSinceMs ??= nowMs
     while (this.#published < commit) {
       const entries = raft.committedEntries(this.#published + 1, commit, limits.maxAnswerEntries, limits.batchBytes)
@@ -121,11 +168,13 @@ export class Spreading {
     this.#published = last
   }
 
-  /** Leader: tells mirrors that never spoke that there is something to fetch, so that newcomers find the cluster. */
+  /** Leader: tells mirrors that never spoke that there is something to fetch, so that newcomers find the cluster; in a large one, all. */
   #greet(nowMs: BootMs): void {
     if (nowMs < this.#nextGreetMs) return
     this.#nextGreetMs = nowMs + limits.greetMs
-    for (const peer of this.#deps.mirrors()) if (!this.#deps.heard(peer)) this.#sendDigest(peer)
+    const tellsAll = this.#largeFrom !== undefined && nowMs >= this.#nextTreeDigestMs
+    if (tellsAll) this.#nextTreeDigestMs = nowMs + limits.treeDigestMs
+    for (const peer of this.#deps.mirrors()) if (tellsAll || !this.#deps.heard(peer)) this.#sendDigest(peer)
   }
 
   #digest(nowMs: BootMs): void {
@@ -216,7 +265,7 @@ export class Spreading {
   #fillHole(nowMs: BootMs): void {
     const { raft, outbox, random } = this.#deps
     const from = raft.commit + 1
-    if (this.#wanted < from || this.#fed() || !raft.hasRoom) return
+    if (this.#wanted < from || this.#fed() || !raft.hasRoom || this.#subscription.isBringing) return
     const retryMs = limits.fetchRetryMs + limits.fetchRoundTrips * this.#roundTripMs
     if (this.#fetchOpen && nowMs - this.#fetchedMs < retryMs) return
     if (this.#stuck.at !== from) this.#stuck = { at: from, sinceMs: nowMs }
@@ -239,6 +288,12 @@ export class Spreading {
       if (this.#deps.mayHold(from)) outbox.spreading(from, this.#answer(message.from, message.to))
     } else if (message.kind === 'fetched') {
       if (nowMs - (this.#askedMs.get(from) ?? -Infinity) <= limits.answerMs) this.#fetched(from, message, nowMs)
+    } else if (message.kind === 'subscribe') {
+      this.#subscribers.subscribed(from, message.applied, nowMs)
+    } else if (message.kind === 'unsubscribe') {
+      this.#subscribers.forget(from)
+    } else if (message.kind === 'pushed') {
+      if (this.#subscription.accepts(from, message)) this.#pushed(message, nowMs)
     } else {
       this.#known.set(from, message.applied)
       if (message.applied < raft.commit && !raft.isMember(from)) {
@@ -248,6 +303,12 @@ export class Spreading {
         this.askAround(nowMs)
       }
     }
+  }
+
+  #pushed({ entries, upTo, leadership }: SpreadingMessage & { readonly kind: 'pushed' }, nowMs: BootMs): void {
+    if (leadership !== undefined) this.#deps.toldOf(leadership)
+    this.want(upTo)
+    this.feed(entries, nowMs)
   }
 
   #answer(from: LogIndex, to: LogIndex): SpreadingMessage {
@@ -278,6 +339,7 @@ export class Spreading {
   entriesFor(peer: PeerId, applied: LogIndex | undefined, index: LogIndex): readonly Entry[] {
     const { raft, self } = this.#deps
     if (peer === self || raft.isMember(peer) || !this.#deps.mayHold(peer)) return []
+    if (this.#largeFrom !== undefined) return this.#entriesBesideTree(peer, applied, index)
     const known = applied ?? this.#known.get(peer)
     // Of a peer that never said how far it is we know only that it wants this entry; it fetches the rest.
     const first = known === undefined ? index : known + 1
@@ -285,6 +347,12 @@ export class Spreading {
     const last = entries[entries.length - 1]
     if (last !== undefined) this.#known.set(peer, Math.max(known ?? 0, last.index))
     return entries
+  }
+
+  /** The tree brings everything anyway. Only the one entry that a peer waits for goes ahead of it, so that a lone writer does not wait. */
+  #entriesBesideTree(peer: PeerId, applied: LogIndex | undefined, index: LogIndex): readonly Entry[] {
+    this.#known.set(peer, Math.max(this.#known.get(peer) ?? 0, applied ?? index))
+    return applied === undefined ? this.#deps.raft.committedEntries(index, index, 1, limits.maxAnswerBytes) : []
   }
 
   /** How far a peer that the leader does not feed was last known to be. */

@@ -2,16 +2,16 @@
 // because membership makes them anew from what it knows; newer fields of rumours are added as newer messages.
 import { count, list, listOf, named, text, word } from './fields.ts'
 import { packEntries, readEntries } from './entry-fields.ts'
-import { maxAddresses, maxAddressLength, maxReports, maxRumours } from './limits.ts'
+import { maxAddresses, maxAddressLength, maxPeersInList, maxReports, maxRumours } from './limits.ts'
 import { unreachable } from '../base/assert.ts'
 import type { MembershipMessage, Rumour } from './membership.ts'
 import type { OwnershipMessage, WorkReport } from './ownership.ts'
-import type { SpreadingMessage } from './spreading.ts'
+import type { Leadership, SpreadingMessage } from './spreading.ts'
 
 const membershipKinds = ['ping', 'ack', 'pingReq', 'nack', 'news'] as const
 const rumourStates = ['alive', 'suspect', 'dead', 'left'] as const
-const ownershipKinds = ['leaseAsk', 'leaseGrant'] as const
-const spreadingKinds = ['fetch', 'fetched', 'digest'] as const
+const ownershipKinds = ['leaseAsk', 'leaseGrant', 'relayAsk', 'relayGrant', 'bulkAsk', 'bulkGrant'] as const
+const spreadingKinds = ['fetch', 'fetched', 'digest', 'subscribe', 'unsubscribe', 'pushed'] as const
 
 function packRumour(r: Rumour): unknown[] {
   return [r.peer, rumourStates.indexOf(r.state), r.incarnation, r.by, r.addresses, r.addressSequence]
@@ -55,16 +55,54 @@ function readReport(value: unknown): WorkReport {
 
 /** A message about leases and works as the list that goes into a frame; its kind comes first. */
 export function packOwnership(m: OwnershipMessage): unknown[] {
-  if (m.kind === 'leaseAsk') return [0, m.sequence, m.reports.map(packReport)]
-  return [1, m.sequence, m.term]
+  const kind = ownershipKinds.indexOf(m.kind)
+  switch (m.kind) {
+    case 'leaseAsk':
+      return [kind, m.sequence, m.reports.map(packReport)]
+    case 'leaseGrant':
+      return [kind, m.sequence, m.term]
+    case 'relayAsk':
+      return [kind, m.sequence]
+    case 'relayGrant':
+      return [kind, m.sequence, m.term, m.leader]
+    case 'bulkAsk':
+      return [kind, m.sequence, m.peers]
+    case 'bulkGrant':
+      return [kind, m.sequence, m.term, m.refused]
+    default:
+      return unreachable(m, 'ownership message')
+  }
 }
 
 /** Throws MessageError for what is no message about leases and works. */
 export function readOwnership(f: readonly unknown[]): OwnershipMessage {
   const kind = word(f[0], 'ownership kind', ownershipKinds)
   const sequence = count(f[1], 'sequence')
-  if (kind === 'leaseGrant') return { kind, sequence, term: count(f[2], 'term') }
-  return { kind, sequence, reports: listOf(f[2], 'reports', maxReports, readReport) }
+  switch (kind) {
+    case 'leaseAsk':
+      return { kind, sequence, reports: listOf(f[2], 'reports', maxReports, readReport) }
+    case 'leaseGrant':
+      return { kind, sequence, term: count(f[2], 'term') }
+    case 'relayAsk':
+      return { kind, sequence }
+    case 'relayGrant':
+      return { kind, sequence, term: count(f[2], 'term'), leader: named(f[3]) }
+    case 'bulkAsk':
+      return { kind, sequence, peers: listOf(f[2], 'peers', maxPeersInList, named) }
+    case 'bulkGrant':
+      return { kind, sequence, term: count(f[2], 'term'), refused: listOf(f[3], 'refused', maxPeersInList, named) }
+    default:
+      return unreachable(kind, 'ownership kind')
+  }
+}
+
+function packLeadership(leadership: Leadership | undefined): unknown[] {
+  return leadership === undefined ? [] : [leadership.peer, leadership.term]
+}
+
+function readLeadership(value: unknown): Leadership | undefined {
+  const f = list(value, 'leadership', 0)
+  return f.length === 0 ? undefined : { peer: named(f[0]), term: count(f[1], 'term') }
 }
 
 /** A message that spreads entries as the list that goes into a frame; its kind comes first. */
@@ -77,6 +115,12 @@ export function packSpreading(m: SpreadingMessage): unknown[] {
       return [kind, packEntries(m.entries), m.commit, m.firstKept]
     case 'digest':
       return [kind, m.applied, m.firstKept]
+    case 'subscribe':
+      return [kind, m.applied]
+    case 'unsubscribe':
+      return [kind]
+    case 'pushed':
+      return [kind, packEntries(m.entries), m.upTo, packLeadership(m.leadership)]
     default:
       return unreachable(m, 'spreading message')
   }
@@ -92,6 +136,12 @@ export function readSpreading(f: readonly unknown[]): SpreadingMessage {
       return { kind, entries: readEntries(f[1]), commit: count(f[2], 'commit'), firstKept: count(f[3], 'first kept') }
     case 'digest':
       return { kind, applied: count(f[1], 'applied'), firstKept: count(f[2], 'first kept') }
+    case 'subscribe':
+      return { kind, applied: count(f[1], 'applied') }
+    case 'unsubscribe':
+      return { kind }
+    case 'pushed':
+      return { kind, entries: readEntries(f[1]), upTo: count(f[2], 'up to'), leadership: readLeadership(f[3]) }
     default:
       return unreachable(kind, 'spreading kind')
   }

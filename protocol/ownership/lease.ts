@@ -7,9 +7,9 @@ import type { OwnershipMessage, WorkReport } from '../message/ownership.ts'
 import { leaseAskPeriodMs, leaseMs, maxAskedLeases, maxWaitingPeers, takeoverMs } from './limits.ts'
 import type { LeaseGrant, LeaseGrantor, LeaseHolder } from './types.ts'
 
-/** The holder's side. */
-export function createLeaseHolder(): LeaseHolder {
-  return new Holder()
+/** The holder's side. It numbers its requests from after `sequence` on, and remembers the last `maxAsked`. */
+export function createLeaseHolder(sequence = 0, maxAsked = maxAskedLeases): LeaseHolder {
+  return new Holder(sequence, maxAsked)
 }
 
 /** The leader's side; every peer has one and it decides nothing before `elected`. */
@@ -18,12 +18,18 @@ export function createLeaseGrantor(): LeaseGrantor {
 }
 
 class Holder implements LeaseHolder {
-  #sequence = 0
+  #sequence: number
+  readonly #maxAsked: number
   /** Whom it asked and when, by the number of the question. */
   readonly #asked = new Map<number, { readonly peer: PeerId; readonly atMs: BootMs }>()
   #askedOf: PeerId | undefined
   #nextAskMs: BootMs = 0
   #validUntilMs: BootMs = 0
+
+  constructor(sequence: number, maxAsked: number) {
+    this.#sequence = sequence
+    this.#maxAsked = maxAsked
+  }
 
   due(leader: PeerId | undefined, reports: readonly WorkReport[], nowMs: BootMs): OwnershipMessage | undefined {
     // A new leader is asked at once: it knows of no lease and its own count has begun.
@@ -31,14 +37,18 @@ class Holder implements LeaseHolder {
     this.#askedOf = leader
     if (leader === undefined || nowMs < this.#nextAskMs) return undefined
     this.#nextAskMs = nowMs + leaseAskPeriodMs
-    this.#sequence++
-    this.#asked.set(this.#sequence, { peer: leader, atMs: nowMs })
-    const [oldest] = this.#asked.keys()
-    if (this.#asked.size > maxAskedLeases && oldest !== undefined) this.#asked.delete(oldest)
-    return { kind: 'leaseAsk', sequence: this.#sequence, reports }
+    return { kind: 'leaseAsk', sequence: this.ask(leader, nowMs), reports }
   }
 
-  granted(from: PeerId, message: OwnershipMessage & { readonly kind: 'leaseGrant' }, nowMs: BootMs): boolean {
+  ask(peer: PeerId, nowMs: BootMs): number {
+    this.#sequence++
+    this.#asked.set(this.#sequence, { peer, atMs: nowMs })
+    const [oldest] = this.#asked.keys()
+    if (this.#asked.size > this.#maxAsked && oldest !== undefined) this.#asked.delete(oldest)
+    return this.#sequence
+  }
+
+  granted(from: PeerId, message: OwnershipMessage & { readonly kind: 'leaseGrant' | 'relayGrant' }, nowMs: BootMs): boolean {
     const asked = this.#asked.get(message.sequence)
     if (asked?.peer !== from) return false
     assert(asked.atMs <= nowMs, 'an answer comes after the question')
@@ -87,6 +97,10 @@ class Grantor implements LeaseGrantor {
       grants.push({ to: peer, message: { kind: 'leaseGrant', sequence: waiting.sequence, term: this.#term } })
     }
     return grants
+  }
+
+  renewed(peers: readonly PeerId[], nowMs: BootMs): void {
+    for (const peer of peers) this.#answeredMs.set(peer, nowMs)
   }
 
   deposed(): void {

@@ -15,3 +15,15 @@ export const progressMs = 10_000
 export const maxWaitingPeers = 2048
 /** Requests whose asking time a holder remembers; the oldest is forgotten, and an answer to it counts for nothing. */
 export const maxAskedLeases = 8
+/** The same of a machine that may ask several relays at a time: as many as it asks in the time of a lease. */
+export const maxRelayedAsks = 32
+/** A relay asks the leader at most this often. Shorter: more messages for the leader; longer: less is left of a lease when it comes. */
+export const bulkPeriodMs = 500
+/** The leader begins a round of heartbeats for the bulks that have come at most this often. */
+export const bulkRoundMs = 100
+/** A relay passes a request on for so long after it came: until the machine has asked twice more, if it lives. */
+export const relayKeepsMs = 2 * leaseAskPeriodMs
+/** Bulks whose requests a relay remembers, as many as it sends in the time of a lease. An answer to an older one counts for nothing. */
+export const maxAskedBulks = leaseMs / bulkPeriodMs
+/** Bulks that wait at the leader. More are dropped, and their machines ask again. */
+export const maxWaitingBulks = 1024

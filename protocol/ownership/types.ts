@@ -6,8 +6,10 @@ import type { Assignment, OwnershipMessage, WorkReport } from '../message/owners
 export interface LeaseHolder {
   /** The request to send now to `leader`, if one is due. The moment of asking is remembered under its sequence. */
   due(leader: PeerId | undefined, reports: readonly WorkReport[], nowMs: BootMs): OwnershipMessage | undefined
+  /** `peer` is asked now, whether that is due or not. Returns the sequence of the request. */
+  ask(peer: PeerId, nowMs: BootMs): number
   /** Whether it answers a question to this very peer; nothing else counts. */
-  granted(from: PeerId, message: OwnershipMessage & { readonly kind: 'leaseGrant' }, nowMs: BootMs): boolean
+  granted(from: PeerId, message: OwnershipMessage & { readonly kind: 'leaseGrant' | 'relayGrant' }, nowMs: BootMs): boolean
   /** End of the lease by the local boot-time clock: 8 s after the moment of asking; 0 when there was none. */
   validUntilMs(): BootMs
 }
@@ -28,6 +30,8 @@ export interface LeaseGrantor {
   asked(peer: PeerId, message: OwnershipMessage & { readonly kind: 'leaseAsk' }, nowMs: BootMs): void
   /** A majority answered a round of heartbeats begun at `sinceMs`: returns the answers to all requests received until then, to be sent now. */
   majorityHeard(sinceMs: BootMs, nowMs: BootMs): readonly LeaseGrant[]
+  /** The requests of `peers`, after which a majority was heard, are answered now through their relay. */
+  renewed(peers: readonly PeerId[], nowMs: BootMs): void
   /** 12.4 s after the last answer the others may replace the peer's unique Pods. False while not elected. */
   expired(peer: PeerId, nowMs: BootMs): boolean
 }

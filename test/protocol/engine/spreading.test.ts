@@ -26,7 +26,8 @@ function mirror(options: RaftOptions = {}, stranger?: string, mayHold = true): {
   const raft = new Raft('m', { hardState: emptyHardState, snapshot: emptyMark, entries: [], mayVote: true }, seededRandom(1), options)
   const outbox = new Outbox()
   const random = seededRandom(2)
-  const spreading = new Spreading({ self: 'm', cluster, raft, outbox, random, reachable: (isStuck) => (isStuck === true && stranger !== undefined ? [stranger] : ['p']), mirrors: () => [], heard: () => true, speaksForLog: () => true, mayHold: () => mayHold })
+  const tree = { mayBeParent: () => true, leadership: () => undefined, toldOf: () => undefined }
+  const spreading = new Spreading({ ...tree, self: 'm', cluster, raft, outbox, random, reachable: (isStuck) => (isStuck === true && stranger !== undefined ? [stranger] : ['p']), mirrors: () => [], heard: () => true, speaksForLog: () => true, mayHold: () => mayHold })
   return { raft, outbox, spreading }
 }
 
