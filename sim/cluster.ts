@@ -6,8 +6,8 @@ import type { PeerId } from '../protocol/base/ids.ts'
 import type { PeerRole } from '../protocol/base/roles.ts'
 import { decodeGossipBatch, decodeMessage, encodeGossipBatch, encodeMessage } from '../protocol/message/codec.ts'
 import type { GossipBatch, Message } from '../protocol/message/message.ts'
-import type { EngineOptions } from '../protocol/engine/types.ts'
-import { rightsLevel, timeLevel } from '../protocol/message/limits.ts'
+import type { EngineOptions, PeerRecord } from '../protocol/engine/types.ts'
+import { rightsLevel, sizeLevel, timeLevel } from '../protocol/message/limits.ts'
 import type { Transaction, Write } from '../protocol/message/transaction.ts'
 import { featureLevelKey, removedPrefix } from '../protocol/state/rows.ts'
 import { describeMessage } from './describe.ts'
@@ -50,6 +50,10 @@ export class Cluster {
   readonly #gossip: Gossip
   readonly #makePeer: (id: PeerId, index: number) => SimPeer
   readonly #byId = new Map<PeerId, SimPeer>()
+  readonly #guestsById: ReadonlyMap<PeerId, SimGuest>
+  readonly #watcher: Required<Watcher>
+  /** Among followers: who has spoken with whom, and so has a connection. */
+  readonly #partners: Map<PeerId, Set<PeerId>> | undefined
   readonly #liar: Liar | undefined
   readonly guests: readonly SimGuest[]
   /** Peers whose record was written; the others do not exist yet. */
@@ -59,13 +63,17 @@ export class Cluster {
   constructor(world: World, options: RunOptions, createEngine: CreateEngine, watcher: Required<Watcher>, board?: (peer: SimPeer) => Aboard) {
     this.world = world
     this.options = options
+    this.#watcher = watcher
+    this.#partners = options.guests?.areFollowers === true ? new Map() : undefined
     this.times = keepsTime(options) ? new Times(this) : undefined
     const liarAt = options.peers + options.spares
     const guestsAt = liarAt + (options.liar === undefined ? 0 : 1)
     this.network = new Network(world, guestsAt + (options.guests?.count ?? 0), options.network)
     // What was agreed is not told to guests.
     this.#gossip = new Gossip(this.network, options.liar === 'guest' ? liarAt : guestsAt, world.random.fork(), (to, batch) => this.peers[to]?.hear(batch))
-    const engineOptions = { cluster: clusterId, maxVoters: options.maxVoters, works: ['controllers', 'scheduler'], keptEntries: options.keptEntries, maxUnsavedBytes }
+    const { maxVoters, keptEntries, smallUpTo } = options
+    const size = smallUpTo === undefined ? {} : { smallUpTo }
+    const engineOptions = { cluster: clusterId, maxVoters, works: ['controllers', 'scheduler'], keptEntries, maxUnsavedBytes, ...size }
     const around: Surroundings = {
       world,
       createEngine,
@@ -74,7 +82,10 @@ export class Cluster {
       watcher,
       board,
       send: (from, to, message) => this.#send(from, to, message),
-      publish: (from, batch) => this.#gossip.publish(this.#index(from), this.#overWire(batch)),
+      publish: (from, batch) => {
+        watcher.published(from, batch)
+        this.#gossip.publish(this.#index(from), this.#overWire(batch))
+      },
       others: (peer) => this.joined().map((one) => one.id).filter((id) => id !== peer),
       fetchState: (to, from, arrive) => this.#fetchState(to, from, arrive),
     }
@@ -100,6 +111,13 @@ export class Cluster {
     }
     this.peers = Array.from({ length: options.peers }, (_, index) => this.#makePeer(`p${index}`, index))
     this.guests = Array.from({ length: options.guests?.count ?? 0 }, (_, at) => this.#makeGuest(`g${at}`, guestsAt + at, engineOptions, watcher))
+    this.#guestsById = new Map(this.guests.map((guest) => [guest.id, guest]))
+  }
+
+  /** The feature level of this run: the lowest that has all it needs. */
+  get #level(): number {
+    if (this.options.smallUpTo !== undefined) return sizeLevel
+    return this.times === undefined ? rightsLevel : timeLevel
   }
 
   #makeGuest(id: PeerId, index: number, engineOptions: Omit<EngineOptions, 'self'>, watcher: Required<Watcher>): SimGuest {
@@ -144,28 +162,44 @@ export class Cluster {
     for (const peer of this.peers) {
       if (!this.#join(peer)) return false
     }
-    for (const guest of this.guests) {
-      if (!this.#admit(guest.id, { peer: guest.id, name: `node-${guest.id}`, role: 'guest', addresses: [`/ip4/10.0.0.${guest.index + 1}/tcp/7447`], zone: '' })) return false
-      guest.begin(tableOf(this.peer(0)))
-    }
+    if (!(this.options.guests?.areFollowers === true ? this.#admitFollowers() : this.#admitGuests())) return false
     if (this.#liar === undefined) return true
     if (!this.#admit(this.#liar.id, liarRecord(this.#liar.id, this.#liar.role))) return false
     this.#liar.begin()
     return true
   }
 
-  #admit(id: PeerId, record: Readonly<Record<string, unknown>>): boolean {
+  #admitGuests(): boolean {
+    for (const guest of this.guests) {
+      if (!this.#admit(guest.id, guestRecord(guest))) return false
+      guest.begin(tableOf(this.peer(0)))
+    }
+    return true
+  }
+
+  #admitFollowers(): boolean {
+    const writes = this.guests.map((guest): Write => {
+      const value = encodeJson({ ...guestRecord(guest), trusted: true })
+      return { kind: 'put', key: peerPrefix + guest.id, value, terminating: false }
+    })
+    if (!this.#agree(this.peer(0), { conditions: [], writes })) return false
+    const table = tableOf(this.peer(0))
+    for (const guest of this.guests) guest.begin(table)
+    return true
+  }
+
+  #admit(id: PeerId, record: object): boolean {
     const key = peerPrefix + id
     return this.#agree(this.peer(0), { conditions: [{ kind: 'absent', key }], writes: [{ kind: 'put', key, value: encodeJson(record), terminating: false }] })
   }
 
   isGuest(id: PeerId): boolean {
-    return this.guests.some((guest) => guest.id === id) || (id === this.#liar?.id && this.#liar.role === 'guest')
+    return this.#guestsById.has(id) || (id === this.#liar?.id && this.#liar.role === 'guest')
   }
 
   /** The machine of a member, if it runs; none of a liar, whose health does not matter. */
   runningMember(id: PeerId): SimPeer | SimGuest | undefined {
-    const member = this.#byId.get(id) ?? this.guests.find((guest) => guest.id === id)
+    const member = this.#byId.get(id) ?? this.#guestsById.get(id)
     return member?.running === true ? member : undefined
   }
 
@@ -178,8 +212,9 @@ export class Cluster {
 
   /** The machine's kernel closes the connections, and refuses new ones: the others notice as soon as a packet takes, if at all. */
   #disconnect(id: PeerId, index: number): void {
+    const partners = this.#partners?.get(id)
     for (const other of [...this.peers, ...this.guests]) {
-      if (other.id === id) continue
+      if (other.id === id || (this.#partners !== undefined && partners?.has(other.id) !== true)) continue
       this.network.send(index, other.index, () => other.connectionLost(id, 'lost'))
       this.network.send(index, other.index, () => other.connectionLost(id, 'refused'))
     }
@@ -234,7 +269,7 @@ export class Cluster {
     const running = this.running()
     if (running.length === 0) return again()
     const host = this.world.random.pick(running)
-    host.write(joinTransaction(peer, 'peer', this.times === undefined ? rightsLevel : timeLevel), (answer) => {
+    host.write(joinTransaction(peer, 'peer', this.#level), (answer) => {
       if (answer.kind === 'maybe' || !host.running) return again()
       this.#joined.add(peer.index)
       peer.disk.installState(host.state())
@@ -259,7 +294,7 @@ export class Cluster {
   #join(peer: SimPeer): boolean {
     const host = this.peer(peer.index === 0 ? 0 : this.world.random.integer(peer.index))
     const isWitness = this.options.hasWitness === true && peer.index === this.options.peers - 1
-    if (!this.#agree(host, joinTransaction(peer, isWitness ? 'witness' : 'peer', this.times === undefined ? rightsLevel : timeLevel))) return false
+    if (!this.#agree(host, joinTransaction(peer, isWitness ? 'witness' : 'peer', this.#level))) return false
     if (peer.index === 0) return true
     assert(!peer.running, 'a newcomer does not run yet')
     this.#joined.add(peer.index)
@@ -284,7 +319,10 @@ export class Cluster {
 
   #send(from: PeerId, to: PeerId, message: Message): void {
     const liar = this.#liar
-    const guest = this.guests.find(({ id }) => id === to)
+    const guest = this.#guestsById.get(to)
+    this.#watcher.carried(from, to, message)
+    this.#connect(from, to)
+    this.#connect(to, from)
     if (from !== liar?.id && this.isGuest(to)) nothingAgreed(from, to, message)
     if (to === liar?.id) return this.network.send(this.#index(from), liar.index, () => liar.hear(message))
     const target = guest ?? this.#byId.get(to)
@@ -294,6 +332,13 @@ export class Cluster {
     if (this.world.trace.recording) this.#record(from, to, message)
     const wired = this.options.wire ? decodeMessage(clusterId, encodeMessage(clusterId, message)) : message
     this.network.send(fromIndex, target.index, () => target.receive(from, wired))
+  }
+
+  #connect(id: PeerId, partner: PeerId): void {
+    if (this.#partners === undefined) return
+    const known = this.#partners.get(id)
+    if (known === undefined) this.#partners.set(id, new Set([partner]))
+    else known.add(partner)
   }
 
   #record(from: PeerId, to: PeerId, message: Message): void {
@@ -318,7 +363,7 @@ export class Cluster {
   }
 
   #index(id: PeerId): number {
-    return id === this.#liar?.id ? this.#liar.index : (this.guests.find((guest) => guest.id === id) ?? this.byId(id)).index
+    return id === this.#liar?.id ? this.#liar.index : (this.#guestsById.get(id) ?? this.byId(id)).index
   }
 }
 
@@ -326,6 +371,10 @@ export class Cluster {
 function tableOf(peer: SimPeer): Table {
   const { leader } = peer.engine.status()
   return { index: peer.machine.index, system: { ...systemState(peer.machine), ...(leader === undefined ? {} : { leader }) } }
+}
+
+function guestRecord({ id, index }: SimGuest): PeerRecord {
+  return { peer: id, name: `node-${id}`, role: 'guest', addresses: [`/ip4/10.0.0.${index + 1}/tcp/7447`], zone: '' }
 }
 
 function joinTransaction(peer: SimPeer, role: PeerRole, level: number): Transaction {

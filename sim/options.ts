@@ -66,6 +66,8 @@ export interface GuestOptions {
   readonly troubleUs: SimUs
   /** The faults of this run leave time for every renewal: no guest may ever be without a lease. */
   readonly keepLeases?: boolean
+  /** They are trusted, and are admitted all at once. This needs `smallUpTo`. */
+  readonly areFollowers?: boolean
 }
 
 export interface RunOptions {
@@ -113,6 +115,8 @@ export interface RunOptions {
   readonly hasWitness?: boolean
   /** Guests beside the peers. Every second one is gone for good when the faults end. */
   readonly guests?: GuestOptions
+  /** The cluster has the feature level of large ones, and is large with more machines than these. Without it the level is a lower one. */
+  readonly smallUpTo?: number
   /** Messages travel as the bytes that real peers exchange. */
   readonly wire: boolean
   /** Most of the time peers are told that processors are short, so that leaders are thrifty. */
@@ -217,6 +221,15 @@ export function drawnOptions(seed: number, peers: number | undefined, faultyMs: 
   const crowd = random.chance(0.25) ? { ...swarm, guests: { count: 1 + random.integer(4), troubleUs: random.pick([2_000_000, 10_000_000]) } } : swarm
   const options = { ...crowd, thrifty: random.chance(0.3) }
   return weather === 'calm' ? calmed(options) : options
+}
+
+/** What a seed draws for a large cluster: mirrors, some behind others, and guests. With spares it may become large only during the run. */
+export function drawnLarge(seed: number, peers: number | undefined, faultyMs: number, weather: Weather = 'storm'): RunOptions {
+  const random = seededRandom(seed).fork()
+  const options = drawnOptions(seed, peers ?? random.pick([4, 6, 6, 8, 14]), faultyMs, weather)
+  const guests = { count: 1 + random.integer(4), troubleUs: random.pick([2_000_000, 10_000_000]) }
+  const machines = options.peers + guests.count
+  return { ...options, guests, maxVoters: 3, smallUpTo: random.pick([0, 0, machines - 1, machines]) }
 }
 
 /** What a seed draws for a run of control loops: no clients and watchers of its own, the loops are. */

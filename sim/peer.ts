@@ -12,7 +12,7 @@ import type { Transaction } from '../protocol/message/transaction.ts'
 import { History } from '../node/store/history.ts'
 import type { WatchBatch } from '../node/store/types.ts'
 import { StateMachine } from '../protocol/state/machine.ts'
-import { assignmentPrefix } from '../protocol/state/rows.ts'
+import { assignmentPrefix, featureLevelKey } from '../protocol/state/rows.ts'
 import { MachineClock } from './world/clock.ts'
 import type { Aboard, Ambush } from './aboard.ts'
 import { whenArrived } from './arrival.ts'
@@ -421,7 +421,7 @@ export class SimPeer {
       this.#around.watcher.applied(this.id, entry, outcome, this.#machine.hashNumber)
       for (const event of outcome.events) {
         const key = event.kind === 'put' ? event.value.key : event.previous.key
-        systemChanged ||= key.startsWith(peerPrefix) || key.startsWith(assignmentPrefix)
+        systemChanged ||= key.startsWith(peerPrefix) || key.startsWith(assignmentPrefix) || key === featureLevelKey
       }
       this.#requests?.applied(outcome)
     }

@@ -3,7 +3,7 @@
 import type { PeerRecord, SystemState } from '../protocol/engine/types.ts'
 import type { Assignment } from '../protocol/message/ownership.ts'
 import type { StateMachine } from '../protocol/state/machine.ts'
-import { assignmentPrefix } from '../protocol/state/rows.ts'
+import { assignmentPrefix, featureLevelKey } from '../protocol/state/rows.ts'
 
 /** Where the members' records are in the state. */
 export const peerPrefix = '/shoal/peers/'
@@ -22,5 +22,6 @@ export function systemState(machine: StateMachine): SystemState {
   const assignments: Assignment[] = []
   for (const row of machine.keys.rows(peerPrefix)) peers.push(JSON.parse(decoder.decode(row.value)))
   for (const row of machine.keys.rows(assignmentPrefix)) assignments.push(JSON.parse(decoder.decode(row.value)))
-  return { peers, assignments }
+  const level = machine.keys.get(featureLevelKey)?.value
+  return { peers, assignments, level: level === undefined ? 0 : Number(decoder.decode(level)) }
 }

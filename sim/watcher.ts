@@ -3,7 +3,7 @@
 import type { LogIndex, PeerId, Term } from '../protocol/base/ids.ts'
 import type { Member } from '../protocol/membership/types.ts'
 import type { Entry } from '../protocol/message/entry.ts'
-import type { Message } from '../protocol/message/message.ts'
+import type { GossipBatch, Message } from '../protocol/message/message.ts'
 import type { Assignment } from '../protocol/message/ownership.ts'
 import type { AppliedEntry } from '../protocol/state/machine.ts'
 
@@ -13,6 +13,10 @@ export type StateHash = string | number
 export interface Watcher {
   /** A message left `peer`. */
   sent?(peer: PeerId, message: Message): void
+  /** A message is on its way, from a peer or a guest. */
+  carried?(from: PeerId, to: PeerId, message: Message): void
+  /** `peer` gossips a batch to everybody. */
+  published?(peer: PeerId, batch: GossipBatch): void
   /** `peer` handed entries to its disk; `log` reads its whole log as it believes it to be. */
   written?(peer: PeerId, entries: readonly Entry[], log: () => readonly Entry[]): void
   /** `peer` speaks as the leader of `term`; `log` reads its log from its first kept entry on. */
@@ -31,6 +35,8 @@ export interface Watcher {
 export function allWatchers(watchers: readonly Watcher[]): Required<Watcher> {
   // Who wants to hear of what is settled once: most watchers look at one kind of thing only, and there are many messages.
   const sent = watchers.filter((one) => one.sent !== undefined)
+  const carried = watchers.filter((one) => one.carried !== undefined)
+  const published = watchers.filter((one) => one.published !== undefined)
   const written = watchers.filter((one) => one.written !== undefined)
   const led = watchers.filter((one) => one.led !== undefined)
   const applied = watchers.filter((one) => one.applied !== undefined)
@@ -39,6 +45,8 @@ export function allWatchers(watchers: readonly Watcher[]): Required<Watcher> {
   const members = watchers.filter((one) => one.members !== undefined)
   return {
     sent: (peer, message) => { for (const one of sent) one.sent?.(peer, message) },
+    carried: (from, to, message) => { for (const one of carried) one.carried?.(from, to, message) },
+    published: (peer, batch) => { for (const one of published) one.published?.(peer, batch) },
     written: (peer, entries, log) => { for (const one of written) one.written?.(peer, entries, log) },
     led: (peer, term, log, snapshot) => { for (const one of led) one.led?.(peer, term, log, snapshot) },
     applied: (peer, entry, outcome, hash) => { for (const one of applied) one.applied?.(peer, entry, outcome, hash) },
