@@ -15,6 +15,14 @@ export const maxReadsInFlight = 400
 export const maxWritesInFlight = 200
 /** Watches and streams that are open. */
 export const maxWatches = 6_000
+/** Those of a machine that count against nobody else: it follows a dozen kinds, and the Pods that its network policies mean. */
+export const watchesOfEachNode = 100
+/** Reads, and writes, of one machine that wait for room when many start at once; one more is answered 429, and so is one after `flowWaitMs`. */
+export const waitingOfEachNode = 32
+/** Keys of labels by which watches share an index. With one more, new watches begin new indexes. */
+export const watchedLabelsKept = 256
+/** Connections that the kernel holds until they are accepted: all machines of a cluster may come at once. Others try again a second later. */
+export const acceptBacklog = 4_096
 /** Connections. */
 export const maxConnections = 6_000
 /** Bytes of bodies that have arrived and whose requests are not answered yet. */

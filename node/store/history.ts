@@ -81,11 +81,11 @@ export class History {
   }
 
   /** What a watch under `prefix` that has seen everything up to `revision` has missed: whole transactions, or the rest of one. */
-  changes(prefix: string, revision: number): WatchBatch[] {
+  changes(prefix: string, revision: number, concerns: (event: RowEvent) => boolean = () => true): WatchBatch[] {
+    const isMissed = (event: RowEvent): boolean => event.revision > revision && keyOf(event).startsWith(prefix) && concerns(event)
     const missed: WatchBatch[] = []
     for (const transaction of this.since(revision)) {
-      const events = transaction.events.filter((event) => event.revision > revision && keyOf(event).startsWith(prefix))
-      if (events.length > 0) missed.push({ events, revision: transaction.revision })
+      if (transaction.events.some(isMissed)) missed.push({ events: transaction.events.filter(isMissed), revision: transaction.revision })
     }
     return missed
   }

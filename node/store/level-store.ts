@@ -157,7 +157,7 @@ class LevelStore implements StateStore {
   range: StateStore['range'] = (prefix, options) => this.#local.range(prefix, options)
   rangeAt: StateStore['rangeAt'] = (revision, prefix, options) => this.#local.rangeAt(revision, prefix, options)
   count: StateStore['count'] = (prefix) => this.#local.count(prefix)
-  watch: StateStore['watch'] = (prefix, from) => this.#local.watch(prefix, from)
+  watch: StateStore['watch'] = (prefix, from, only) => this.#local.watch(prefix, from, only)
   changes: StateStore['changes'] = (prefix, from) => this.#local.changes(prefix, from)
   waitForRevision: StateStore['waitForRevision'] = (revision, timeoutMs, signal) => this.#local.waitForRevision(revision, timeoutMs, signal)
   waitForIndex: StateStore['waitForIndex'] = (index, timeoutMs, signal) => this.#local.waitForIndex(index, timeoutMs, signal)

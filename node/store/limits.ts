@@ -18,8 +18,8 @@ export const keptRangesBytes = 1024 * 1024
 /** Events waiting in one watch. Beyond it, or when history has forgotten the first of them, the watch ends with `behind`, and its consumer lists again. */
 export const watchQueueEvents = 10_000
 
-/** How long an idle watch hears nothing while the state moves on; then it is told how far it has seen everything. */
-export const watchProgressMs = 1_000
+/** While the state moves on, the store looks this often for watches whose queues reach further back than history. */
+export const watchCheckMs = 1_000
 
 /**
  * How long a change waits for others before they are written to disk together. Each write syncs, on the disk that the log is

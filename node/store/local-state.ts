@@ -6,6 +6,7 @@ import { History, keyOf, rankBehind } from './history.ts'
 import { KeptRanges } from './kept-ranges.ts'
 import { appliedIndexGauge, keysGauge, revisionGauge } from './metrics.ts'
 import { checkpointEntries, keptCheckpoints } from './limits.ts'
+import { RowIndexes } from './row-indexes.ts'
 import { Waiters } from './waiters.ts'
 import { WatchHub } from './watch-hub.ts'
 import type { Clock } from '../base/clock.ts'
@@ -13,7 +14,7 @@ import type { Metrics } from '../base/metrics.ts'
 import type { Entry } from '../../protocol/message/entry.ts'
 import type { AppliedEntry } from '../../protocol/state/machine.ts'
 import type { PastTransaction } from './history.ts'
-import type { AppliedCommand, RangeOptions, RangeResult, StateCheckpoint, StateReader, StateWatch, StoredValue, StoreEvent } from './types.ts'
+import type { AppliedCommand, Narrowing, RangeOptions, RangeResult, StateCheckpoint, StateReader, StateWatch, StoredValue, StoreEvent } from './types.ts'
 
 export interface LocalStateDeps {
   readonly clock: Clock
@@ -32,6 +33,7 @@ export class LocalState implements StateReader {
   #machine = new StateMachine()
   readonly #history = new History()
   readonly #ranges = new KeptRanges()
+  readonly #indexes = new RowIndexes()
   readonly #hub: WatchHub
   readonly #revisionWaiters: Waiters
   readonly #indexWaiters: Waiters
@@ -58,8 +60,9 @@ export class LocalState implements StateReader {
     this.#machine = machine
     this.#checkpoints = []
     this.#ranges.clear()
+    this.#indexes.clear()
     this.#history.reset(floor, past)
-    this.#hub.replaced()
+    this.#hub.replaced(machine.revision)
     this.#advanced()
   }
 
@@ -68,7 +71,10 @@ export class LocalState implements StateReader {
     const results: AppliedCommand[] = []
     for (const entry of entries) {
       const applied = this.#machine.apply(entry)
-      for (const event of applied.events) this.#ranges.changed(keyOf(event))
+      for (const event of applied.events) {
+        this.#ranges.changed(keyOf(event))
+        this.#indexes.changed(event)
+      }
       if (applied.index % checkpointEntries === 0) this.#note({ index: applied.index, hash: this.#machine.header().hash })
       const past = this.#history.add(applied)
       const forgotten = this.#history.forget(applied.timeMs)
@@ -112,11 +118,18 @@ export class LocalState implements StateReader {
   }
 
   range(prefix: string, options: RangeOptions = {}): RangeResult {
+    if (options.only !== undefined) return this.#narrowPage(prefix, options.only, options)
     if (options.after !== undefined || options.limit !== undefined) return this.#page(prefix, options)
     const kept = this.#ranges.get(prefix)
     const items = kept ?? [...this.#machine.keys.rows(prefix)]
     if (kept === undefined) this.#ranges.keep(prefix, items)
     return { items, remaining: 0, revision: this.revision() }
+  }
+
+  #narrowPage(prefix: string, only: Narrowing, { after, limit }: RangeOptions): RangeResult {
+    const rows = this.#indexes.rows(this.#machine.keys, only, prefix, after)
+    const items = rows.slice(0, limit)
+    return { items, remaining: rows.length - items.length, revision: this.revision() }
   }
 
   #page(prefix: string, options: RangeOptions): RangeResult {
@@ -145,10 +158,10 @@ export class LocalState implements StateReader {
     return this.#machine.keys.count(prefix)
   }
 
-  watch(prefix: string, from: number): StateWatch {
+  watch(prefix: string, from: number, only?: Narrowing): StateWatch {
     this.#expectHistory(from)
-    const missed = this.#history.changes(prefix, from)
-    return this.#hub.open(prefix, missed, missed.at(-1)?.revision ?? from)
+    const missed = this.#history.changes(prefix, from, only === undefined ? undefined : this.#indexes.concerns(only))
+    return this.#hub.open(prefix, missed, missed.at(-1)?.revision ?? from, only)
   }
 
   changes(prefix: string, from: number): readonly StoreEvent[] {

@@ -37,7 +37,10 @@ export function shownState(store: StateReader, sight: Sight): StateReader {
     range: (prefix, options = {}) => range(prefix, options, (wanted) => store.range(prefix, wanted)),
     rangeAt: (revision, prefix, options = {}) => range(prefix, options, (wanted) => store.rangeAt(revision, prefix, wanted)),
     count: (prefix) => (hides && touches(prefix) ? range(prefix, {}, () => store.range(prefix)).items.length : store.count(prefix)),
-    watch: (prefix, from) => (touches(prefix) ? watchShown(store.watch(prefix, from), sight) : store.watch(prefix, from)),
+    watch: (prefix, from, only) => {
+      const watch = store.watch(prefix, from, only)
+      return touches(prefix) ? watchShown(watch, sight) : watch
+    },
     changes: (prefix, from) => (touches(prefix) ? eventsShown(store.changes(prefix, from), sight) : store.changes(prefix, from)),
     waitForRevision: (revision, timeoutMs, signal) => store.waitForRevision(revision, timeoutMs, signal),
     waitForIndex: (index, timeoutMs, signal) => store.waitForIndex(index, timeoutMs, signal),
@@ -61,6 +64,7 @@ function watchShown(watch: StateWatch, sight: Sight): StateWatch {
       const batch = await watch.next()
       return { ...batch, events: eventsShown(batch.events, sight) }
     },
+    idleAt: () => watch.idleAt(),
     close: () => watch.close(),
   }
 }

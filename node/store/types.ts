@@ -13,7 +13,7 @@ export type StoredValue = Row
 /** One change of one key. */
 export type StoreEvent = RowEvent
 
-/** Whole transactions only, in order. Empty events report progress: everything up to `revision` has been delivered. */
+/** What a watch is to see of one transaction. With it, everything up to `revision` has been delivered. */
 export interface WatchBatch {
   readonly events: readonly StoreEvent[]
   readonly revision: Revision
@@ -23,13 +23,29 @@ export interface WatchBatch {
 export interface StateWatch {
   /** Waits for changes. Rejects with a `behind` error when the queue overflowed (the consumer lists again), with the signal's reason when closed. */
   next(): Promise<WatchBatch>
+  /** While `next` waits: the revision up to which the consumer has got everything, also if none of it was for it. Otherwise undefined. */
+  idleAt(): Revision | undefined
   close(): void
+}
+
+/** Finds values in rows as they are stored. It is known by its identity, so there is one for each purpose. */
+export interface RowIndex {
+  /** Of all rows that it is asked about. */
+  readonly prefix: string
+  readonly valuesOf: (row: StoredValue) => readonly string[]
+}
+
+/** Says that a reader cares only for the rows in which an index finds this value. Others may be left out, but need not be. */
+export interface Narrowing {
+  readonly index: RowIndex
+  readonly value: string
 }
 
 export interface RangeOptions {
   /** Only keys greater than this one. */
   readonly after?: string
   readonly limit?: number
+  readonly only?: Narrowing | undefined
 }
 
 export interface RangeResult {
@@ -56,9 +72,9 @@ export interface StateReader {
   count(prefix: string): number
   /**
    * Changes after `from` under `prefix`; throws `expired` when history no longer reaches that far. Internal keys have no
-   * history: a watch on them shows the changes made after the call.
+   * history: a watch on them shows the changes made after the call. With `only`, a change counts if the row has the value before or after it.
    */
-  watch(prefix: string, from: Revision): StateWatch
+  watch(prefix: string, from: Revision, only?: Narrowing): StateWatch
   /** The changes of objects after `from` under `prefix` up to now, oldest first; throws `expired` as `watch` does. */
   changes(prefix: string, from: Revision): readonly StoreEvent[]
   /** Resolves once `revision() >= revision`; rejects with a timeout error after `timeoutMs`. */

@@ -1,15 +1,16 @@
 // Who hears of which changes: each watch has a prefix and a bounded queue of whole transactions. A consumer that is too slow
-// loses its watch and is told so; it is never fed silence and never holds up the others. An idle watch is told now and then
-// how far it has seen everything, so that its consumer's bookmark moves although nothing under its prefix does.
+// loses its watch and is told so; it is never fed silence and never holds up the others. A watch that no change concerns is never woken:
+// its consumer asks how far it has seen everything when it needs a bookmark.
 import { assert } from '../../protocol/base/assert.ts'
 import { behind, storeClosed } from './errors.ts'
 import { keyOf } from './history.ts'
 import { watchesBehindCounter, watchesGauge } from './metrics.ts'
-import { watchedFoldersKept, watchProgressMs, watchQueueEvents } from './limits.ts'
+import { watchCheckMs, watchedFoldersKept, watchQueueEvents } from './limits.ts'
+import { WatchGroup } from './watch-group.ts'
 import type { Clock, Timer } from '../base/clock.ts'
 import type { Metrics } from '../base/metrics.ts'
 import type { RowEvent } from '../../protocol/state/rows.ts'
-import type { StateWatch, WatchBatch } from './types.ts'
+import type { Narrowing, StateWatch, WatchBatch } from './types.ts'
 
 interface WatchHubDeps {
   readonly clock: Clock
@@ -21,14 +22,14 @@ export class WatchHub {
   readonly #clock: Clock
   readonly #open
   readonly #behind
-  readonly #byPrefix = new Map<string, Set<Watch>>()
+  readonly #byPrefix = new Map<string, WatchGroup<Watch>>()
+  readonly #all = new Set<Watch>()
   /** By folder. It may name prefixes that nobody watches any more. */
   readonly #near = new Map<string, readonly string[]>()
-  #count = 0
   #revision = 0
   /** What happened up to here, history has forgotten. */
   #forgotten = 0
-  #progress: Timer | undefined
+  #check: Timer | undefined
 
   constructor(deps: WatchHubDeps) {
     this.#clock = deps.clock
@@ -37,12 +38,13 @@ export class WatchHub {
   }
 
   /** Opens a watch whose first batches are `missed`; it has then seen everything up to `revision`. */
-  open(prefix: string, missed: readonly WatchBatch[], revision: number): StateWatch {
-    const watch = new Watch(prefix, missed, revision, () => this.#remove(watch))
-    const group = this.#byPrefix.get(prefix) ?? new Set()
-    if (group.size === 0) this.#near.clear()
-    this.#byPrefix.set(prefix, group.add(watch))
-    this.#open.set({}, ++this.#count)
+  open(prefix: string, missed: readonly WatchBatch[], revision: number, only?: Narrowing): StateWatch {
+    const watch = new Watch(prefix, missed, revision, { revision: () => this.#revision, remove: () => this.#remove(watch, only) })
+    const group = this.#byPrefix.get(prefix) ?? new WatchGroup<Watch>()
+    if (group.isEmpty) this.#near.clear()
+    group.add(watch, only)
+    this.#byPrefix.set(prefix, group)
+    this.#open.set({}, this.#all.add(watch).size)
     return watch
   }
 
@@ -50,9 +52,9 @@ export class WatchHub {
   publish(events: readonly RowEvent[], revision: number, oldest: number): void {
     this.#revision = revision
     this.#forgotten = oldest
-    if (this.#count === 0) return
+    if (this.#all.size === 0) return
     for (const prefix of this.#concerned(events)) this.#publishUnder(prefix, events, revision)
-    this.#progress ??= this.#clock.after(watchProgressMs, () => this.#tellProgress())
+    this.#check ??= this.#clock.after(watchCheckMs, () => this.#endForgotten())
   }
 
   /** Of a hundred prefixes a write concerns one or two, and the next write is mostly in the same folder. */
@@ -77,18 +79,22 @@ export class WatchHub {
 
   #publishUnder(prefix: string, events: readonly RowEvent[], revision: number): void {
     const seen = events.filter((event) => keyOf(event).startsWith(prefix))
-    for (const watch of this.#byPrefix.get(prefix) ?? []) this.#hand(watch, { events: seen, revision })
+    this.#byPrefix.get(prefix)?.divide(seen, (watches, own) => {
+      const batch = { events: own, revision }
+      for (const watch of watches) this.#hand(watch, batch)
+    })
   }
 
-  /** The state was replaced as a whole: every watch has to begin again. */
-  replaced(): void {
-    for (const watch of this.#all()) watch.end(behind.make({ prefix: watch.prefix }))
+  /** The state was replaced as a whole, by one at `revision`: every watch has to begin again. */
+  replaced(revision: number): void {
+    this.#revision = revision
+    for (const watch of this.#all) watch.end(behind.make({ prefix: watch.prefix }))
   }
 
   close(): void {
-    this.#progress?.cancel()
-    this.#progress = undefined
-    for (const watch of this.#all()) watch.close()
+    this.#check?.cancel()
+    this.#check = undefined
+    for (const watch of this.#all) watch.close()
   }
 
   #hand(watch: Watch, batch: WatchBatch): void {
@@ -100,25 +106,25 @@ export class WatchHub {
     watch.end(behind.make({ prefix: watch.prefix }))
   }
 
-  #tellProgress(): void {
-    this.#progress = undefined
-    for (const watch of this.#all()) {
-      // Its queue would be all that keeps old objects in memory, as many generations of them as there are slow consumers.
-      if (watch.waitsFrom <= this.#forgotten) this.#endBehind(watch)
-      else watch.progress(this.#revision)
-    }
+  /** Their queues would be all that keeps old objects in memory, as many generations of them as there are slow consumers. */
+  #endForgotten(): void {
+    this.#check = undefined
+    for (const watch of this.#all) if (watch.waitsFrom <= this.#forgotten) this.#endBehind(watch)
   }
 
-  #all(): Watch[] {
-    return [...this.#byPrefix.values()].flatMap((group) => [...group])
-  }
-
-  #remove(watch: Watch): void {
+  #remove(watch: Watch, only: Narrowing | undefined): void {
     const group = this.#byPrefix.get(watch.prefix)
-    if (group === undefined || !group.delete(watch)) return
-    if (group.size === 0) this.#byPrefix.delete(watch.prefix)
-    this.#open.set({}, --this.#count)
+    group?.delete(watch, only)
+    if (group?.isEmpty === true) this.#byPrefix.delete(watch.prefix)
+    this.#all.delete(watch)
+    this.#open.set({}, this.#all.size)
   }
+}
+
+/** What a watch needs of its hub. */
+interface Hub {
+  readonly revision: () => number
+  readonly remove: () => void
 }
 
 interface Waiting {
@@ -129,7 +135,7 @@ interface Waiting {
 /** One consumer's queue. */
 class Watch implements StateWatch {
   readonly prefix: string
-  readonly #removed: () => void
+  readonly #hub: Hub
   #queue: WatchBatch[]
   #queuedEvents: number
   /** The consumer has been given, or has queued, everything up to here. */
@@ -137,9 +143,9 @@ class Watch implements StateWatch {
   #waiting: Waiting | undefined
   #ended: unknown
 
-  constructor(prefix: string, missed: readonly WatchBatch[], revision: number, removed: () => void) {
+  constructor(prefix: string, missed: readonly WatchBatch[], revision: number, hub: Hub) {
     this.prefix = prefix
-    this.#removed = removed
+    this.#hub = hub
     this.#queue = [...missed]
     // What was missed is bounded by history; only what comes on top of it counts against the consumer.
     this.#queuedEvents = 0
@@ -180,11 +186,8 @@ class Watch implements StateWatch {
     return true
   }
 
-  /** Tells an idle consumer that it has seen everything up to `revision`. */
-  progress(revision: number): void {
-    if (this.#waiting === undefined || this.#seen >= revision) return
-    this.#seen = revision
-    this.#deliver({ events: [], revision })
+  idleAt(): number | undefined {
+    return this.#waiting === undefined ? undefined : Math.max(this.#seen, this.#hub.revision())
   }
 
   /** Ends the watch; what was queued is dropped, since the consumer has to begin again or is gone. */
@@ -192,7 +195,7 @@ class Watch implements StateWatch {
     if (this.#ended !== undefined) return
     this.#ended = reason
     this.#queue = []
-    this.#removed()
+    this.#hub.remove()
     this.#waiting?.reject(reason)
     this.#waiting = undefined
   }

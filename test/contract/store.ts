@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict'
 import { encodeTransaction } from '../../protocol/message/codec.ts'
 import { behind, expired, snapshotRefused, storeClosed, waitedTooLong } from '../../node/store/errors.ts'
-import { historyMs, watchProgressMs, watchQueueEvents } from '../../node/store/limits.ts'
+import { historyMs, watchCheckMs, watchQueueEvents } from '../../node/store/limits.ts'
 import type { Entry } from '../../protocol/message/entry.ts'
 import type { Transaction, Write } from '../../protocol/message/transaction.ts'
-import type { StateStore } from '../../node/store/types.ts'
+import type { RangeOptions, StateStore, StoredValue } from '../../node/store/types.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 import type { Clock } from '../../node/base/clock.ts'
 
@@ -138,8 +138,26 @@ export function describeStore(factory: StoreFactory): void {
     const watch = store.watch(pods, 0)
     const next = watch.next()
     apply(make.put('/registry/core/secrets/default/s', 'x'))
-    clock.advance(watchProgressMs)
-    assert.deepEqual(await next, { events: [], revision: 1 })
+    assert.equal(watch.idleAt(), 1)
+    apply(make.put(pod('a'), 'x'), make.put('/registry/core/secrets/default/s', 'y'))
+    assert.equal(watch.idleAt(), undefined, 'its consumer may not have seen the change yet')
+    assert.equal((await next).revision, 2)
+  })
+
+  it('shows a narrow reader the rows with its value, and each change by which one comes or goes', async () => {
+    const only = { index: { prefix: pods, valuesOf: ({ value }: StoredValue) => Buffer.from(value).toString().split(' ') }, value: 'mine' }
+    const keys = (options: RangeOptions = {}): readonly string[] => store.range(pods, { ...options, only }).items.map(({ key }) => key)
+    apply(make.put(pod('c'), 'mine'), make.put(pod('b'), 'other'))
+    assert.deepEqual(keys(), [pod('c')])
+    const live = store.watch(pods, 2, only)
+    apply(make.put(pod('a'), 'other mine mine'), make.put(pod('b'), 'still other'), make.put(pod('b'), 'mine'))
+    assert.deepEqual([keys(), keys({ after: pod('a'), limit: 1 })], [[pod('a'), pod('b'), pod('c')], [pod('b')]])
+    assert.equal(store.range(pods, { only, limit: 1 }).remaining, 2)
+    apply(make.put(pod('c'), 'other'), make.put(pod('c'), 'third'), make.writes({ kind: 'delete', key: pod('a') }))
+    assert.deepEqual(keys(), [pod('b')])
+    for (const watch of [live, store.watch(pods, 2, only)]) {
+      for (const revision of [3, 5, 6, 8]) assert.deepEqual((await watch.next()).events.map((event) => event.revision), [revision])
+    }
   })
 
   it('tells a consumer that it fell behind', async () => {
@@ -156,7 +174,7 @@ export function describeStore(factory: StoreFactory): void {
     make.timeMs += historyMs + 1
     apply(make.put(pod('a'), '2'))
     await quick.next()
-    clock.advance(watchProgressMs)
+    clock.advance(watchCheckMs)
     await assert.rejects(slow.next(), behind.is)
     apply(make.put(pod('a'), '3'), make.put('/registry/core/secrets/default/s', 'x'))
     assert.deepEqual([(await quick.next()).revision, (await idle.next()).revision], [3, 4])

@@ -1,12 +1,13 @@
 // The verbs get and list. Plain reads answer stored bytes; only selectors make objects be decoded. A list shows one revision,
 // however many chunks it takes. Without a majority both answer from the local copy and say how old it is.
 // Source: Kubernetes API concepts, "Semantics for get and list" (table of resourceVersion and resourceVersionMatch).
-import type { RangeResult, StoredValue } from '../../store/types.ts'
+import type { RangeOptions, RangeResult, StoredValue } from '../../store/types.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import { expired as storeExpired } from '../../store/errors.ts'
 import type { Answer, Call, Staleness } from '../call.ts'
 import { expiredContinue, formatContinue, parseContinue, readListOptions, readVersion, selectsAll, storedSelector } from './list-options.ts'
 import type { ListOptions } from './list-options.ts'
+import { placeToRead } from './narrowing.ts'
 import type { Storage } from '../storage.ts'
 import { badRequest, expired, internal, NotInOldCopy, notFound } from '../status.ts'
 
@@ -30,8 +31,9 @@ export async function listObjects(storage: Storage, call: Call, definition: Reso
   const view = await chooseView(storage, options, call.signal())
   const prefix = storage.prefix(definition, namespace)
   const after = view.after === undefined ? undefined : `${prefix}${view.after.split('/').map(encodeURIComponent).join('/')}`
+  const place = placeToRead(storage, definition, namespace, options.selection)
   const read = (from: string | undefined, limit: number | undefined): RangeResult =>
-    readRange(storage, prefix, view, { ...(from === undefined ? {} : { after: from }), ...(limit === undefined ? {} : { limit }) })
+    readRange(storage, place.prefix, view, { only: place.only, ...(from === undefined ? {} : { after: from }), ...(limit === undefined ? {} : { limit }) })
   const limit = view.limit
   if (selectsAll(options.selection)) {
     const range = read(after, limit === 0 ? undefined : limit)
@@ -71,7 +73,7 @@ async function chooseView(storage: Storage, options: ListOptions, signal: AbortS
   return { ...plain, revision: exact ? Number(resourceVersion) : undefined, limit }
 }
 
-function readRange(storage: Storage, prefix: string, view: View, options: { readonly after?: string; readonly limit?: number }): RangeResult {
+function readRange(storage: Storage, prefix: string, view: View, options: RangeOptions): RangeResult {
   if (view.revision === undefined || view.revision === storage.store.revision()) return storage.store.range(prefix, options)
   try {
     return storage.store.rangeAt(view.revision, prefix, options)

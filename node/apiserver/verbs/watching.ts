@@ -15,6 +15,7 @@ import { ready } from './conversions.ts'
 import { watchLifeMs } from '../limits.ts'
 import { readListOptions, selectsAll, storedSelector } from './list-options.ts'
 import type { ListOptions } from './list-options.ts'
+import { type Place, placeToRead, placeToWatch } from './narrowing.ts'
 import type { Rest } from '../rest.ts'
 import { badRequest, expired, internalError } from '../status.ts'
 import { type Bookmarks, Wakes } from './wakes.ts'
@@ -25,8 +26,7 @@ export function watchObjects(deps: Rest, call: Call, definition: ResourceDefinit
   query.set('watch', 'true')
   const asked = readListOptions(query, definition)
   const options = name === '' ? asked : { ...asked, selection: { ...asked.selection, fields: fieldsOf(asked, name) } }
-  const prefix = deps.storage.prefix(definition, namespace)
-  const watcher = new Watcher(deps, definition, options, prefix, bookmarksOf(call, options))
+  const watcher = new Watcher(deps, definition, options, namespace, bookmarksOf(call, options))
   return { kind: 'watch', definition, frames: watcher.frames(call.signal()) }
 }
 
@@ -47,17 +47,19 @@ class Watcher {
   readonly #deps: Rest
   readonly #definition: ResourceDefinition
   readonly #options: ListOptions
-  readonly #prefix: string
+  readonly #toRead: Place
+  readonly #toWatch: Place
   readonly #bookmarks: Bookmarks
   readonly #matches: (stored: StoredValue) => boolean
   /** Selectors are held against objects as they are shown, which a webhook may have to say. */
   readonly #converts: boolean
 
-  constructor(deps: Rest, definition: ResourceDefinition, options: ListOptions, prefix: string, bookmarks: Bookmarks) {
+  constructor(deps: Rest, definition: ResourceDefinition, options: ListOptions, namespace: string, bookmarks: Bookmarks) {
     this.#deps = deps
     this.#definition = definition
     this.#options = options
-    this.#prefix = prefix
+    this.#toRead = placeToRead(deps.storage, definition, namespace, options.selection)
+    this.#toWatch = placeToWatch(deps.storage, definition, namespace, options.selection)
     this.#bookmarks = bookmarks
     this.#matches = storedSelector(options.selection, definition, deps.storage)
     this.#converts = !selectsAll(options.selection) && definition.storedAs?.conversion !== undefined
@@ -71,10 +73,12 @@ class Watcher {
       await this.#begin(signal)
       let reached = this.#startRevision()
       if (this.#givesInitial()) yield* this.#initial(reached)
-      wakes = new Wakes(this.#deps.clock, this.#deps.storage.store.watch(this.#prefix, reached), { lifeMs: this.#lifeMs(), bookmarks: this.#bookmarks, signal })
+      const watch = this.#deps.storage.store.watch(this.#toWatch.prefix, reached, this.#toWatch.only)
+      wakes = new Wakes(this.#deps.clock, watch, { lifeMs: this.#lifeMs(), bookmarks: this.#bookmarks, signal })
       definitions = this.#untilUnserved(wakes.end)
       for (let wake = await wakes.next(); wake !== 'end'; wake = await wakes.next()) {
         if (wake === 'bookmark') {
+          reached = Math.max(reached, watch.idleAt() ?? reached)
           yield { kind: 'bookmark', revision: reached, initialEnd: false }
           continue
         }
@@ -121,7 +125,7 @@ class Watcher {
     const { storage } = this.#deps
     // The range is read before anything is awaited, so it shows `revision`; what changes while a slow client takes it in
     // comes from history, when the watch is opened at that revision.
-    const { items } = storage.store.range(this.#prefix)
+    const { items } = storage.store.range(this.#toRead.prefix, { only: this.#toRead.only })
     if (this.#converts) await ready(this.#deps, this.#definition, items)
     for (const stored of items) {
       if (!this.#matches(stored)) continue

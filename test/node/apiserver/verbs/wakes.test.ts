@@ -46,7 +46,7 @@ describe('apiserver / wakes', () => {
     const { clock, hub, next } = world()
     const first = next()
     clock.advance(10)
-    hub.replaced()
+    hub.replaced(0)
     await endOfTurn()
     equal(await first, 'bookmark')
     await rejects(next(), (error) => behind.is(error))
