@@ -155,7 +155,7 @@ export class ApiServer implements Startable {
     })
     const handler = new Handler({ rest, isWorking: deps.isWorking, aggregation, images: deps.images, tokens: this.tokens, bearers, kubelets: deps.kubelets, paths, serverAddress: options.serverAddress, usage: new KubeletUsage({ kubelets: deps.kubelets, clock: deps.clock, logger: this.#logger }) })
     const renderer = { storage: this.storage, nowMs: () => deps.clock.wallMs() }
-    const room = new Room(deps.metrics)
+    const room = new Room(deps.metrics, deps.clock)
     const connections = new Connections(room, deps.clock, deps.metrics)
     const { mainWaitedMs = () => 0 } = deps
     const areProcessorsShort = shortageOf(deps.clock, mainWaitedMs, shortageShare)

@@ -1,13 +1,18 @@
 // The room that this peer has for requests, watches, bodies, answers and connections, and who may use how much of it. Administrators and
 // nodes have room of their own, as the reference's priority levels give it to them: whoever fills the rest keeps neither from their work.
-// What finds no room is refused at once. The priority levels that people set up are held besides (flow-control.ts).
+// What finds no room is refused at once, but for the requests of nodes: a thousand may start together, and take turns. The priority levels
+// that people set up are held besides (flow-control.ts).
+import type { Clock } from '../../base/clock.ts'
 import type { Counter, Metrics } from '../../base/metrics.ts'
 import { mastersGroup, nodesGroup, serviceAccountOf } from '../../identity/users.ts'
 import type { User } from '../../identity/users.ts'
-import { maxAnswerBytesWaiting, maxBodyBytesWaiting, maxConnections, maxReadsInFlight, maxStrangers, maxWatches, maxWritesInFlight } from '../limits.ts'
+import {
+  maxAnswerBytesWaiting, maxBodyBytesWaiting, maxConnections, maxReadsInFlight, maxStrangers, maxWatches, maxWritesInFlight, watchesOfEachNode,
+} from '../limits.ts'
 import { refusedTotal } from '../metrics.ts'
 import { tooManyRequests } from '../status.ts'
 import { Shares } from './shares.ts'
+import { WaitingLine } from './waiting-line.ts'
 
 export type Limit = 'reads' | 'writes' | 'watches' | 'bodies' | 'answers' | 'connections' | 'strangers'
 
@@ -31,8 +36,11 @@ export class Room {
   /** For each limit, by whose they are. */
   readonly #pools = new Map<Limit, Map<string, Shares>>()
   readonly #refused: Counter<'limit'>
+  readonly #lines = new Map<Shares, WaitingLine>()
+  readonly #clock: Clock
 
-  constructor(metrics: Metrics) {
+  constructor(metrics: Metrics, clock: Clock) {
+    this.#clock = clock
     this.#refused = metrics.counter(refusedTotal)
   }
 
@@ -41,6 +49,21 @@ export class Room {
     const release = this.#take(poolOf(user), limit, holderOf(user), amount)
     if (release === undefined) throw tooManyRequests()
     return release
+  }
+
+  /** The same for one request, but a node waits for its turn. The promise rejects with 429 if that does not come. */
+  takeInTurn(limit: Limit, user: User): Release | Promise<Release> {
+    if (poolOf(user) !== 'nodes' || limit === 'watches') return this.take(limit, user)
+    const pool = this.#pool('nodes', limit)
+    const holder = holderOf(user)
+    if (pool.take(holder)) return this.#releaseOf(pool, holder, 1)
+    const line = this.#lines.get(pool) ?? new WaitingLine(pool, this.#clock)
+    this.#lines.set(pool, line)
+    return line.wait(holder).then((hasRoom) => {
+      if (hasRoom) return this.#releaseOf(pool, holder, 1)
+      this.#refused.add({ limit })
+      throw tooManyRequests()
+    })
   }
 
   /** Takes room for the connection of somebody who is not known yet; undefined if there is none. */
@@ -56,17 +79,26 @@ export class Room {
   }
 
   #take(name: string, limit: Limit, holder: string, amount: number): Release | undefined {
+    const pool = this.#pool(name, limit)
+    if (pool.take(holder, amount)) return this.#releaseOf(pool, holder, amount)
+    this.#refused.add({ limit })
+    return undefined
+  }
+
+  #pool(name: string, limit: Limit): Shares {
     const pools = this.#pools.get(limit) ?? new Map<string, Shares>()
-    const pool = pools.get(name) ?? new Shares(mostForOne[limit])
+    const pool = pools.get(name) ?? new Shares(mostForOne[limit], name === 'nodes' && limit === 'watches' ? watchesOfEachNode : 0)
     if (!pools.has(name)) this.#pools.set(limit, pools.set(name, pool))
-    if (!pool.take(holder, amount)) {
-      this.#refused.add({ limit })
-      return undefined
-    }
+    return pool
+  }
+
+  #releaseOf(pool: Shares, holder: string, amount: number): Release {
     let isTaken = true
     return () => {
-      if (isTaken) pool.give(holder, amount)
+      if (!isTaken) return
       isTaken = false
+      pool.give(holder, amount)
+      this.#lines.get(pool)?.advance()
     }
   }
 }

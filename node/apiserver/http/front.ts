@@ -15,7 +15,7 @@ import type { Answer, Body, Call, Staleness } from '../call.ts'
 import { DashboardDesk, isDashboard } from '../dashboard/desk.ts'
 import { refuseProxied, sessionAuthorization } from '../dashboard/session.ts'
 import type { FlowControl } from '../flow/flow-control.ts'
-import type { Release, Room } from '../flow/room.ts'
+import type { Limit, Release, Room } from '../flow/room.ts'
 import type { WatchPace } from '../flow/watch-pace.ts'
 import type { Handler } from '../handler.ts'
 import { compressFromBytes, maxAnswerBytesWaiting, maxBodyBytes, requestTimeoutMs } from '../limits.ts'
@@ -200,7 +200,8 @@ export class Front {
         const leave = await flows.enter(user, info)
         if (leave !== undefined) held.push(leave)
       }
-      held.push(this.enter(user, info))
+      const turn = room.takeInTurn(limitOf(info), user)
+      held.push(this.#counted(limitOf(info), turn instanceof Promise ? await turn : turn))
       if (trail !== undefined && !['GET', 'HEAD'].includes(exchange.method)) await trail.sent(body)
       return await this.#answer(exchange, call, served, limit)
     } finally {
@@ -211,11 +212,13 @@ export class Front {
 
   /** Counts what begins, until it is released; throws 429 when too much is under way. */
   enter(user: User, info: RequestInfo, isLong = isLongRunning(info)): Release {
+    const kind = limitOf(info, isLong)
+    return this.#counted(kind, this.#deps.room.take(kind, user))
+  }
+
+  #counted(kind: Limit, release: Release): Release {
     const { room } = this.#deps
-    const isRead = info.verb === 'get' || info.verb === 'list'
-    const kind = isLong ? 'watches' : isRead ? 'reads' : 'writes'
-    const count = (): void => (kind === 'watches' ? this.#long.set({}, room.taken(kind)) : this.#flight.set({ request_kind: isRead ? 'readOnly' : 'mutating' }, room.taken(kind)))
-    const release = room.take(kind, user)
+    const count = (): void => (kind === 'watches' ? this.#long.set({}, room.taken(kind)) : this.#flight.set({ request_kind: kind === 'reads' ? 'readOnly' : 'mutating' }, room.taken(kind)))
     count()
     return () => {
       release()
@@ -335,6 +338,11 @@ function splitTarget(target: string): readonly [string, string] {
 /** Watches and streams have no time limit and are not counted among the requests in flight. */
 export function isLongRunning(info: RequestInfo): boolean {
   return info.kind === 'resource' && (info.verb === 'watch' || longRunningSubresources.has(info.subresource))
+}
+
+function limitOf(info: RequestInfo, isLong = isLongRunning(info)): Limit {
+  if (isLong) return 'watches'
+  return info.verb === 'get' || info.verb === 'list' ? 'reads' : 'writes'
 }
 
 function formsOf(info: RequestInfo): Forms {

@@ -12,7 +12,7 @@ import { dropUnsigned, judgeClient } from '../../platform/tls-clients.ts'
 import { cannotListen } from '../errors.ts'
 import { clientCertificate, connectionOf, exchangeOfHttp1, exchangeOfHttp2 } from '../exchange.ts'
 import type { Exchange } from '../exchange.ts'
-import { handshakeMostMs, idleConnectionMs, keepAliveMs } from '../limits.ts'
+import { acceptBacklog, handshakeMostMs, idleConnectionMs, keepAliveMs } from '../limits.ts'
 import type { Connections } from './connections.ts'
 
 export interface ServingCertificate {
@@ -89,7 +89,7 @@ export class Listener {
       const server = this.#server
       const failed = (error: Error): void => reject(cannotListen.make({ address, port, why: error.message }, error))
       server.once('error', failed)
-      server.listen(port, address, () => {
+      server.listen(port, address, acceptBacklog, () => {
         server.off('error', failed)
         const bound = server.address()
         resolve(typeof bound === 'object' && bound !== null ? bound.port : port)

@@ -2,7 +2,6 @@
 // none of them is to pay for those of the others. The selector itself still decides, for an index may find too much.
 import { exactValue, type FieldRequirement } from '../../objects/selector.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
-import { objectPrefix } from '../../../protocol/state/rows.ts'
 import type { Narrowing, RowIndex } from '../../store/types.ts'
 import { watchedLabelsKept } from '../limits.ts'
 import type { Storage } from '../storage.ts'
@@ -28,7 +27,7 @@ export function onNode(storage: Storage, definition: ResourceDefinition, node: s
 }
 
 /** For watches only, which build nothing. A read finds a name by its key. */
-const names: RowIndex = { prefix: objectPrefix, valuesOf: ({ key }) => [key.slice(key.lastIndexOf('/') + 1)] }
+const names: RowIndex = { prefix: '', valuesOf: ({ key }) => [key.slice(key.lastIndexOf('/') + 1)] }
 
 /** Defaults and conversions may show what is not stored, and a text with escapes is not found in stored bytes. */
 function byNode(storage: Storage, definition: ResourceDefinition, fields: readonly FieldRequirement[]): Narrowing | undefined {
@@ -45,7 +44,7 @@ function byLabel({ group, resource }: ResourceDefinition, { labels }: Selection)
   const value = label?.values[0]
   if (label === undefined || value === undefined) return undefined
   const textsIn = textsNamed(label.key)
-  const index = labelIndexes.get(label.key) ?? { prefix: objectPrefix, valuesOf: (row) => textsIn(row.value) }
+  const index = labelIndexes.get(label.key) ?? { prefix: '', valuesOf: (row) => textsIn(row.value) }
   if (labelIndexes.size >= watchedLabelsKept) labelIndexes.clear()
   labelIndexes.set(label.key, index)
   return { index, value }
