@@ -17,7 +17,7 @@ import { majorityWaitMs } from '../limits.ts'
 import { diskFullGauge, proposalSeconds, quorumGauge } from '../metrics.ts'
 import { type FullDisk, FullDisks } from './full-disks.ts'
 import { Proposals, type ProposalCounter } from './proposals.ts'
-import { systemPrefix } from '../records.ts'
+import { mayChangeRecords } from './record-changes.ts'
 import type { Order } from '../types.ts'
 
 interface Reading {
@@ -187,7 +187,7 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
   committed(bytes: Uint8Array): boolean {
     this.#held.push(...decodeEntries(bytes))
     this.#applyHeld()
-    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).includes(systemPrefix)
+    return mayChangeRecords(bytes)
   }
 
   /** A fetched state took the place of ours. Writes of this peer may be in it: their entries fall away, and it remembers the results. */
