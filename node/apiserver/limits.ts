@@ -69,6 +69,10 @@ export const commitTimeoutMs = 34_000
 export const maxWriteAttempts = 8
 /** From so many objects of a kind in a namespace on, quotas follow their changes. Fewer are counted anew for each write, which is quicker. */
 export const quotaFollowsFrom = 100
+/** The note of a namespace's quotas is renewed after so many revisions, so it has no more tickets than that. Fewer: writes count again more often. */
+export const quotaNoteRevisions = 256
+/** A write under quotas that was overtaken so often waits for its turn among those of its peer. */
+export const quotaTriesAtOnce = 2
 /** A name made from generateName that exists already is made anew this often; then 409. */
 export const maxNameAttempts = 8
 /** Shortest life of a watch without timeoutSeconds; its real life is up to twice that, so that clients don't return at once. */

@@ -2,6 +2,7 @@
 // on this peer's copy and applied only if the object is still at the version that it was computed from; otherwise it is
 // computed again. An object whose deletion waited for the last finalizer disappears with the write that takes it away.
 // Source: Kubernetes API concepts, "Updates to existing resources" and "Conflicts".
+import type { Write } from '../../../protocol/message/transaction.ts'
 import { isEqual, objectsIn, withFields } from '../../objects/access.ts'
 import { isTerminating, metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -18,6 +19,7 @@ import { withOwnersOnce } from './owners.ts'
 import { claimFields } from './field-managers.ts'
 import { maxWriteAttempts } from '../limits.ts'
 import { commitWithinQuotas } from './quota.ts'
+import { ledgerClosing } from './quota-ledger.ts'
 import { putConverted } from './conversions.ts'
 import { admissionWorld, metadataText, strategyContext, withMetadata } from '../rest.ts'
 import type { Rest } from '../rest.ts'
@@ -127,7 +129,8 @@ async function attemptChange(rest: Rest, call: Call, change: Change, stored: Sto
   const changes = allocationChanges(definition, stored.key, old, isGone ? undefined : object, () => 'again')
   const put = await putConverted(rest, stored.key, definition, object)
   const guards = [...fenceGuards(call.fence), versionGuard(stored, 'again'), ...changes.guards]
-  const writes = [isGone ? { kind: 'delete' as const, key: stored.key } : put, ...changes.writes]
+  const removal = (): readonly Write[] => [{ kind: 'delete', key: stored.key }, ...ledgerClosing(rest, definition, namespace)]
+  const writes = [...isGone ? removal() : [put], ...changes.writes]
   const isCounted = !isGone && (subresource === '' || subresource === 'resize')
   const revision = await (isCounted ? commitWithinQuotas(rest, { definition, namespace, object, old }, guards, writes, call) : commitGuarded(rest.storage, guards, writes, call))
   if (revision === 'again') return 'again'

@@ -15,7 +15,7 @@ import { maxNameAttempts, maxWriteAttempts } from '../limits.ts'
 import { checkFaults } from './faults.ts'
 import { withOwnersOnce } from './owners.ts'
 import { claimFields } from './field-managers.ts'
-import { checkQuotas, commitWithinQuotas, underQuotas } from './quota.ts'
+import { checkQuotas, commitWithinQuotas } from './quota.ts'
 import { admissionWorld, metadataText, strategyContext, withMetadata } from '../rest.ts'
 import type { Rest } from '../rest.ts'
 import { alreadyExists, badRequest, forbidden, generateNameConflict, internal, invalid, modified, notFound, withWarnings } from '../status.ts'
@@ -68,7 +68,7 @@ async function create(rest: Rest, call: Call, creation: Creation, body: JsonObje
     said.push(...await checkFaults(rest, call, { definition, object: prepared, old: undefined, context }))
     said.push(...definition.warnings?.(prepared, undefined, context) ?? [])
     await judge(request(prepared), world)
-    const answer = await underQuotas(rest, namespace, () => attemptCreate(rest, call, creation, prepared))
+    const answer = await attemptCreate(rest, call, creation, prepared)
     if (answer !== 'exists') return answer
     if (!generated) throw existing(rest, definition, namespace, metadataText(whole, 'name'))
     if (attempt >= maxNameAttempts) throw generateNameConflict(definition, metadataText(whole, 'generateName'))

@@ -21,6 +21,7 @@ import type { Guard } from './committing.ts'
 import { putConverted } from './conversions.ts'
 import { deleteCollectionWorkers, deletedTogether } from '../limits.ts'
 import { integer, readListOptions, storedSelector } from './list-options.ts'
+import { ledgerClosing } from './quota-ledger.ts'
 import { listObjects } from './reading.ts'
 import { truthy } from '../request-info.ts'
 import { admissionWorld, metadataText, withMetadata } from '../rest.ts'
@@ -81,7 +82,8 @@ async function planDeletion(
     const put = await putConverted(rest, stored.key, definition, withMetadata(marked, { resourceVersion: undefined }))
     return { guards, writes: [put], answer: (revision) => ({ kind: 'object', code: 200, definition, bytes: put.value, revision }) }
   }
-  const writes = options.dryRun ? [] : [{ kind: 'delete' as const, key: stored.key }, ...allocationChanges(definition, stored.key, object, undefined, () => 'again').writes]
+  const released = [...allocationChanges(definition, stored.key, object, undefined, () => 'again').writes, ...ledgerClosing(rest, definition, namespace)]
+  const writes = options.dryRun ? [] : [{ kind: 'delete' as const, key: stored.key }, ...released]
   // Some kinds answer the object as it was last, others a Status.
   const answer = (): Answer => (!answersWithObject(definition)
     ? { kind: 'value', code: 200, value: statusValue(definition, name, metadataText(object, 'uid')) }

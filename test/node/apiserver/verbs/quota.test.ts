@@ -54,7 +54,8 @@ describe('apiserver / quota', () => {
     let others = 0
     const overtakenUpTo = (most: number): void => {
       agreed.commit = async (transaction) => {
-        const writes = transaction.writes.map((write) => (write.key.startsWith('/registry/core/pods/') ? { ...write, key: `${write.key}-${others}` } : write))
+        const made = transaction.writes.filter(({ key }) => key.startsWith('/registry/core/pods/')).map((write) => ({ ...write, key: `${write.key}-${others}` }))
+        const writes = [...made, { kind: 'put' as const, key: '/shoal/quotas/default', value: Buffer.from('{}'), terminating: false }]
         if (others < most) await commit({ conditions: [], writes }).then(() => others++)
         return commit(transaction)
       }
