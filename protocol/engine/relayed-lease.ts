@@ -13,7 +13,8 @@ export class RelayedLease {
   readonly #outbox: Outbox
   readonly #random: Random
   #holder: LeaseHolder | undefined
-  #nextAskMs: BootMs = Infinity
+  #isWanted = false
+  #nextAskMs: BootMs = 0
   /** The relays that were asked last, and those that have answered since. */
   #asked: readonly PeerId[] = []
   readonly #answered = new Set<PeerId>()
@@ -29,13 +30,9 @@ export class RelayedLease {
 
   /** Asks when it is time. `relays` are full peers, the preferred one first; with none, it asks no more. */
   tick(relays: readonly PeerId[], nowMs: BootMs): void {
-    if (relays.length === 0) {
-      this.#asked = []
-      this.#nextAskMs = Infinity
-      return
-    }
-    const isWaiting = this.#asked.some((relay) => relays.includes(relay))
-    if (isWaiting && nowMs < this.#nextAskMs) return
+    this.#isWanted = relays.length > 0
+    if (!this.#isWanted) return
+    if (nowMs < this.#nextAskMs && !this.#isWorthAsking(relays)) return
     // A relay may keep an answer for longer than this machine takes to restart, so numbers differ from life to life (P16).
     this.#holder ??= createLeaseHolder(this.#random.integer(0x100000) * 0x100000000, maxRelayedAsks)
     this.#onlyAsked = relays.find((relay) => this.#answered.has(relay))
@@ -44,6 +41,13 @@ export class RelayedLease {
     this.#answered.clear()
     this.#nextAskMs = nowMs + leaseAskPeriodMs
     for (const relay of this.#asked) this.#outbox.ownership(relay, { kind: 'relayAsk', sequence: this.#holder.ask(relay, nowMs) })
+  }
+
+  /** Whether relays have changed so that the next time is not waited for: the one that was asked is gone, or all failed and there is a new one. */
+  #isWorthAsking(relays: readonly PeerId[]): boolean {
+    if (this.#answered.size > 0) return false
+    if (this.#onlyAsked !== undefined) return !relays.includes(this.#onlyAsked)
+    return relays.some((relay) => !this.#asked.includes(relay))
   }
 
   /** Only an answer to a question to this very peer counts. */
@@ -63,7 +67,7 @@ export class RelayedLease {
 
   /** When the next tick is needed. */
   get dueMs(): BootMs {
-    return this.#nextAskMs
+    return this.#isWanted ? this.#nextAskMs : Infinity
   }
 
   /** End of the lease by the local boot-time clock; 0 when there was none. */

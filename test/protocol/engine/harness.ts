@@ -4,6 +4,7 @@
 import { strict as assert } from 'node:assert'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { createEngine } from '../../../protocol/engine/engine.ts'
+import { smallMachines } from '../../../protocol/engine/size.ts'
 import { decodeGossipBatch, decodeMessage, encodeGossipBatch, encodeMessage } from '../../../protocol/message/codec.ts'
 import type { Random } from '../../../protocol/base/random.ts'
 import type { PeerEngine, PeerRecord, Ready, Recovered, Save, SystemState } from '../../../protocol/engine/types.ts'
@@ -58,6 +59,9 @@ export interface ClusterOptions {
   readonly saveMs?: number
   readonly lossRate?: number
   readonly keptEntries?: number
+  /** The agreed feature level, and the most machines of a small cluster. */
+  readonly level?: number
+  readonly smallUpTo?: number
 }
 
 /** Engines, network and disks under one clock. */
@@ -125,8 +129,8 @@ export class TestCluster {
   }
 
   #engine(id: string, recovered: Recovered): PeerEngine {
-    const { maxVoters = 5, works = [], keptEntries } = this.#options
-    return createEngine({ self: id, cluster, maxVoters, works, ...(keptEntries === undefined ? {} : { keptEntries }) }, recovered, seededRandom(this.random.integer(2 ** 31)))
+    const { maxVoters = 5, works = [], keptEntries, smallUpTo = smallMachines } = this.#options
+    return createEngine({ self: id, cluster, maxVoters, works, smallUpTo, ...(keptEntries === undefined ? {} : { keptEntries }) }, recovered, seededRandom(this.random.integer(2 ** 31)))
   }
 
   peer(id: string): TestPeer {
@@ -180,7 +184,7 @@ export class TestCluster {
     const snapshot: SnapshotMark = { index: peer.state.index, term: peer.state.term, configuration: peer.state.configuration }
     const entries = disk.entries.filter((entry) => entry.index > snapshot.index)
     peer.engine = this.#engine(id, { hardState: disk.hardState, snapshot, entries, mayVote })
-    peer.engine.applied({ index: snapshot.index, durableIndex: snapshot.index, system: systemOf(peer.state) })
+    peer.engine.applied({ index: snapshot.index, durableIndex: snapshot.index, system: systemOf(peer.state, this.#options) })
     this.#scheduleTick(peer, peer.engine)
   }
 
@@ -287,7 +291,7 @@ export class TestCluster {
     let system = false
     for (const entry of entries) system = applyEntry(peer.state, entry) || system
     const { index } = peer.state
-    peer.engine.applied({ index, durableIndex: peer.durable.index, system: system ? systemOf(peer.state) : undefined })
+    peer.engine.applied({ index, durableIndex: peer.durable.index, system: system ? systemOf(peer.state, this.#options) : undefined })
   }
 
   /** Makes the state durable, so that the log may be cut. */
@@ -307,7 +311,7 @@ export class TestCluster {
       peer.durable = copyState(source.state)
       const { index, term, configuration } = peer.state
       peer.engine.snapshotInstalled({ index, term, configuration })
-      peer.engine.applied({ index, durableIndex: index, system: systemOf(peer.state) })
+      peer.engine.applied({ index, durableIndex: index, system: systemOf(peer.state, this.#options) })
       this.drain(peer)
     })
   }
@@ -349,8 +353,8 @@ function copyState(state: State): State {
   return { ...state, values: [...state.values], peers: new Map(peers), assignments: new Map(assignments), done: new Set(done) }
 }
 
-function systemOf(state: State): SystemState {
-  return { peers: [...state.peers.values()], assignments: [...state.assignments.values()] }
+function systemOf(state: State, { level = 0 }: ClusterOptions): SystemState {
+  return { peers: [...state.peers.values()], assignments: [...state.assignments.values()], level }
 }
 
 /** True when the agreed system state changed. */

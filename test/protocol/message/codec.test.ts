@@ -92,6 +92,21 @@ const message: fc.Arbitrary<Message> = fc.oneof(
   fc
     .record({ kind: fc.constant('fetched' as const), entries: run, commit: whole, firstKept: whole })
     .map((body): Message => ({ zone: 'spreading', body })),
+  fc
+    .oneof(
+      fc.record({ kind: fc.constant('relayAsk' as const), sequence: whole }),
+      fc.record({ kind: fc.constant('relayGrant' as const), sequence: whole, term: whole, leader: name }),
+      fc.record({ kind: fc.constant('bulkAsk' as const), sequence: whole, peers: fc.array(name, { maxLength: 3 }) }),
+      fc.record({ kind: fc.constant('bulkGrant' as const), sequence: whole, term: whole, refused: fc.array(name, { maxLength: 3 }) }),
+    )
+    .map((body): Message => ({ zone: 'ownership', body })),
+  fc
+    .oneof(
+      fc.record({ kind: fc.constant('subscribe' as const), applied: whole }),
+      fc.record({ kind: fc.constant('unsubscribe' as const) }),
+      fc.record({ kind: fc.constant('pushed' as const), entries: run, upTo: whole, leadership: fc.option(fc.record({ peer: name, term: whole }), { nil: undefined }) }),
+    )
+    .map((body): Message => ({ zone: 'spreading', body })),
 )
 
 const condition: fc.Arbitrary<Condition> = fc.oneof(
