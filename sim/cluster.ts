@@ -92,6 +92,7 @@ export class Cluster {
     if (options.liar !== undefined) {
       this.#liar = new Liar('liar', liarAt, options.liar, {
         world, random: world.random.fork(), cluster: clusterId, others: () => [...this.peers, ...this.guests].map((peer) => peer.id),
+        isLarge: smallUpTo !== undefined,
         send: (to, message) => this.#send('liar', to, message),
         publish: (batch) => this.#gossip.publish(liarAt, this.#overWire(batch)),
       })

@@ -33,6 +33,8 @@ export interface LiarDeps {
   readonly others: () => readonly PeerId[]
   readonly send: (to: PeerId, message: Message) => void
   readonly publish: (batch: GossipBatch) => void
+  /** It also says what is said in large clusters. */
+  readonly isLarge: boolean
 }
 
 /** What the agreed table says of a liar. A witness is on its way out, so that nobody lets it vote: Raft believes whoever does. */
@@ -86,13 +88,28 @@ export class Liar {
   }
 
   #message(): Message {
-    const { random } = this.#deps
+    const { random, isLarge } = this.#deps
+    if (isLarge && random.chance(0.4)) return this.#ofLargeClusters()
     switch (random.integer(6)) {
       case 0: return { zone: 'membership', body: this.#membership() }
       case 1: return { zone: 'ownership', body: random.chance(0.5) ? { kind: 'leaseGrant', sequence: random.integer(100), term: this.#aTerm() } : { kind: 'leaseAsk', sequence: this.#number(9), reports: [{ work: 'scheduler', epoch: this.#number(2), progress: this.#number(2) }] } }
       case 2: return { zone: 'spreading', body: this.#spreading() }
       default: return { zone: 'consensus', body: this.#consensus() }
     }
+  }
+
+  #ofLargeClusters(): Message {
+    const { random, others } = this.#deps
+    const sequence = this.#number(9)
+    const term = this.#aTerm()
+    return random.pick<Message>([
+      { zone: 'spreading', body: { kind: 'subscribe', applied: this.#anIndex() } },
+      { zone: 'spreading', body: { kind: 'pushed', entries: this.#entries(), upTo: this.#anIndex(), leadership: { peer: this.id, term } } },
+      { zone: 'ownership', body: { kind: 'relayAsk', sequence } },
+      { zone: 'ownership', body: { kind: 'relayGrant', sequence, term, leader: this.id } },
+      { zone: 'ownership', body: { kind: 'bulkAsk', sequence, peers: others() } },
+      { zone: 'ownership', body: { kind: 'bulkGrant', sequence, term, refused: [] } },
+    ])
   }
 
   #consensus(): ConsensusMessage {

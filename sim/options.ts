@@ -3,6 +3,7 @@
 // Everything drawn is printed, so that a failure's surroundings are known.
 import { seededRandom } from '../protocol/base/random.ts'
 import type { Random } from '../protocol/base/random.ts'
+import type { Copies } from './checkers/copies.ts'
 import type { Fault } from './faults/fault.ts'
 import type { DiskOptions } from './world/disk.ts'
 import type { NetworkOptions } from './world/network.ts'
@@ -86,6 +87,8 @@ export interface RunOptions {
   readonly faults: FaultTimes
   /** Where nobody dies or is cut off: how many leaders there may be, and how often somebody may be suspected. */
   readonly steady?: { readonly leaders: number; readonly suspicions: number }
+  /** How often entries may be brought to a peer, and fetched by it. */
+  readonly mostCopies?: Copies
   /** In place of drawn faults: exactly these. */
   readonly schedule?: readonly Fault[]
   /** Machines that may join while the run goes on. */
@@ -213,23 +216,26 @@ function calmed(options: RunOptions): RunOptions {
   }
 }
 
-/** What a seed draws, its number of peers included unless that is given. */
-export function drawnOptions(seed: number, peers: number | undefined, faultyMs: number, weather: Weather = 'storm'): RunOptions {
-  const random = seededRandom(seed)
-  const drawn = random.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7])
-  const swarm = swarmOptions(seed, random, peers ?? drawn, faultyMs * 1000)
-  const crowd = random.chance(0.25) ? { ...swarm, guests: { count: 1 + random.integer(4), troubleUs: random.pick([2_000_000, 10_000_000]) } } : swarm
-  const options = { ...crowd, thrifty: random.chance(0.3) }
-  return weather === 'calm' ? calmed(options) : options
-}
+/** From this seed on, every fourth is a large cluster. Those before it keep what they are known to find. */
+export const firstLargeSeed = 1000
 
-/** What a seed draws for a large cluster: mirrors, some behind others, and guests. With spares it may become large only during the run. */
-export function drawnLarge(seed: number, peers: number | undefined, faultyMs: number, weather: Weather = 'storm'): RunOptions {
-  const random = seededRandom(seed).fork()
-  const options = drawnOptions(seed, peers ?? random.pick([4, 6, 6, 8, 14]), faultyMs, weather)
+const isLargeSeed = (seed: number): boolean => seed >= firstLargeSeed && seed % 4 === 0
+
+/** With mirrors and guests. It may become large, or small, only when a machine joins or leaves. */
+function enlarged(options: RunOptions, random: Random): RunOptions {
   const guests = { count: 1 + random.integer(4), troubleUs: random.pick([2_000_000, 10_000_000]) }
   const machines = options.peers + guests.count
   return { ...options, guests, maxVoters: 3, smallUpTo: random.pick([0, 0, machines - 1, machines]) }
+}
+
+/** What a seed draws, its number of peers included unless that is given. */
+export function drawnOptions(seed: number, peers: number | undefined, faultyMs: number, weather: Weather = 'storm'): RunOptions {
+  const random = seededRandom(seed)
+  const drawn = random.pick(isLargeSeed(seed) ? [2, 4, 6, 6, 8, 14] : [1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7])
+  const swarm = swarmOptions(seed, random, peers ?? drawn, faultyMs * 1000)
+  const crowd = random.chance(0.25) ? { ...swarm, guests: { count: 1 + random.integer(4), troubleUs: random.pick([2_000_000, 10_000_000]) } } : swarm
+  const options = { ...(isLargeSeed(seed) ? enlarged(swarm, random) : crowd), thrifty: random.chance(0.3) }
+  return weather === 'calm' ? calmed(options) : options
 }
 
 /** What a seed draws for a run of control loops: no clients and watchers of its own, the loops are. */

@@ -2,11 +2,14 @@
 // checked, then stop the faults and see that it recovers within a budget. Equal options give equal results and hashes.
 import { fencedPrefix } from './holder.ts'
 import type { CreateEngine } from './peer.ts'
+import { countCopies } from './checkers/copies.ts'
+import type { CopyCounter } from './checkers/copies.ts'
 import { electionSafety } from './checkers/elections.ts'
 import { noWorks } from './checkers/guests.ts'
 import { watchLeases } from './checkers/leases.ts'
 import { excessOf, mostUnsavedBytes, unsavedExcess } from './checkers/memory.ts'
 import { leaderCompleteness, logMatching } from './checkers/logs.ts'
+import { noLeaseOfPastTerms } from './checkers/relays.ts'
 import { liarsRights } from './checkers/rights.ts'
 import { stateMachineSafety } from './checkers/states.ts'
 import { countSuspicions } from './checkers/suspicions.ts'
@@ -64,13 +67,15 @@ export function runOnce(options: RunOptions, createEngine: CreateEngine, recordi
   const writes = exactlyOnce()
   const told = watchSafety()
   const suspicions = countSuspicions((peer) => cluster.runningMember(peer) !== undefined)
-  const watcher = allWatchers([suspicions, elections, logMatching(), leaderCompleteness(), states, writes, oneHolder(fencedPrefix), told, ...(keepsTime(options) ? [noTimeByOneClock(() => cluster.times)] : []), ...(options.liar === undefined ? [] : [liarsRights('liar')]), ...(options.guests === undefined ? [] : [noWorks((peer) => cluster.isGuest(peer))])])
+  const copies = countCopies()
+  const ofLarge = options.smallUpTo === undefined ? [] : [copies, noLeaseOfPastTerms('liar')]
+  const watcher = allWatchers([...ofLarge, suspicions, elections, logMatching(), leaderCompleteness(), states, writes, oneHolder(fencedPrefix), told, ...(keepsTime(options) ? [noTimeByOneClock(() => cluster.times)] : []), ...(options.liar === undefined ? [] : [liarsRights('liar')]), ...(options.guests === undefined ? [] : [noWorks((peer) => cluster.isGuest(peer))])])
   const cluster: Cluster = new Cluster(world, options, createEngine, watcher)
   const workload = new Workload(cluster, heard)
   let violation: Error | undefined
   let recoveredMs = 0
   try {
-    recoveredMs = phases(cluster, workload, told)
+    recoveredMs = phases(cluster, workload, told, copies)
     steadiness(options.steady, elections.leaders(), suspicions.wrong())
     if (options.guests?.keepLeases === true) for (const { id, lapses } of cluster.guests) demand(lapses === 0, 'leases', () => `${id} was without a lease ${lapses} times`)
   } catch (error) {
@@ -103,6 +108,14 @@ function steadiness(most: RunOptions['steady'], leaders: number, { suspect, dead
   demand(dead === 0 && suspect <= most.suspicions, 'late is not dead', () => `${suspect} times somebody was suspected, ${dead} times held for dead, and nobody was gone`)
 }
 
+/** The tree brings each entry about once, also after it had to mend itself. */
+function thrift(most: RunOptions['mostCopies'], counter: CopyCounter): void {
+  if (most === undefined) return
+  const { brought, fetched } = counter.copies()
+  demand(brought <= most.brought, 'the tree', () => `a peer got each entry ${brought.toFixed(2)} times`)
+  demand(fetched <= most.fetched, 'the tree', () => `a peer had to fetch ${Math.round(fetched * 100)} % of the entries`)
+}
+
 /** How everybody stands, as the last lines of the timeline. */
 function noteStatus(cluster: Cluster): void {
   for (const peer of cluster.peers) {
@@ -116,7 +129,7 @@ function noteStatus(cluster: Cluster): void {
 }
 
 /** Build, safety, liveness. Returns how long the recovery took. */
-function phases(cluster: Cluster, workload: Workload, told: WatchChecker): number {
+function phases(cluster: Cluster, workload: Workload, told: WatchChecker, copies: CopyCounter): number {
   const { world, options } = cluster
   demand(cluster.build(), 'liveness', () => 'the cluster was not built in time')
   const nemesis = new Nemesis(cluster, options.schedule ?? drawFaults(options))
@@ -125,7 +138,9 @@ function phases(cluster: Cluster, workload: Workload, told: WatchChecker): numbe
   workload.start()
   new Watches(cluster, told).start()
   nemesis.start()
+  copies.begin()
   world.run(world.nowUs + options.faultyUs)
+  thrift(options.mostCopies, copies)
   const resting = options.core ? whoMayRest(cluster) : []
   nemesis.calm(options.fullDisks ? [] : resting)
   cluster.guests.forEach((guest, at) => guest.calm(at % 2 === 0))

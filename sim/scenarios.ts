@@ -1,6 +1,7 @@
 // Named runs: situations that deserve to be met on every day and not only when chance brings them. Each is a swarm run with
 // some of its draws fixed; a bug that the simulator found gets its own name here, with the seed that showed it.
 import { seededRandom } from '../protocol/base/random.ts'
+import { largeWithLiar, relayedLeasesLast, relaysCutOff, treeMends, treeUnderFire } from './large-scenarios.ts'
 import { noFaults, swarmOptions } from './options.ts'
 import type { FaultTimes, RunOptions } from './options.ts'
 
@@ -102,5 +103,10 @@ export const scenarios: readonly Scenario[] = [
   scenario('one clock is years behind or months ahead', 40, 3, withClocks({ wrongClockUs: 3_000_000 })),
   scenario('all clocks were 100 days ahead', 41, 5, withClocks({ allClocksAheadUs: 6_000_000, wrongClockUs: 10_000_000 })),
   scenario('switched off for 14 months, and one clock is wrong', 42, 3, withClocks({ switchedOffUs: 7_000_000, wrongClockUs: 3_000_000 })),
+  scenario('a tree whose root falls silent mends itself', 43, 8, treeMends),
+  scenario('a tree of two levels under fire (P20, P21)', 44, 14, treeUnderFire),
+  scenario('leases through relays last while leaders die', 45, 4, relayedLeasesLast),
+  scenario('relays and leaders that are cut off with their guests (P24)', 46, 5, relaysCutOff),
+  scenario('a large cluster with a guest that says anything', 47, 5, largeWithLiar),
   scenario('heavy loss (P16, P17)', 12, 3, { network: { ...quietNetwork, loss: 0.25, duplication: 0.2, ordered: false } }),
 ]

@@ -12,7 +12,9 @@ const decoder = new TextDecoder()
 
 /** A message is on its way to a guest. */
 export function nothingAgreed(from: PeerId, to: PeerId, { zone, body }: Message): void {
-  const isForAll = zone === 'membership' || zone === 'ownership' || body.kind === 'fetch' || body.kind === 'digest' || body.kind === 'subscribe' || body.kind === 'unsubscribe'
+  const isQuestion = ['fetch', 'digest', 'subscribe', 'unsubscribe'].includes(body.kind)
+  // A bulk is granted only to whoever may speak for others.
+  const isForAll = zone === 'membership' || (zone === 'ownership' && body.kind !== 'bulkGrant') || isQuestion
   const isRefusal = (body.kind === 'proposed' || body.kind === 'readReply') && body.outcome === 'notLeader' && body.entries.length === 0
   demand(isForAll || isRefusal, 'guests', () => `${from} sends ${to} what is not for guests: ${zone} ${body.kind}`)
 }

@@ -61,8 +61,8 @@ export const liarMutants: readonly Mutant[] = [
   {
     name: 'anybody grants a lease',
     file: engine,
-    find: 'if (!this.#roster.speaksForLog(from)) return\n    this.#lead(from, message.term)',
-    replace: 'this.#lead(from, message.term)',
+    find: "if (!this.#roster.speaksForLog(from)) return\n    if (message.kind === 'bulkGrant')",
+    replace: "if (message.kind === 'bulkGrant')",
     hunts,
   },
 ]

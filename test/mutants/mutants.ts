@@ -2,6 +2,7 @@
 // simulator has teeth: each must be caught. A variant is a replacement of text that must be there exactly once, so that a
 // change of the protocol that moves the place fails loudly. Where each is looked for first is said beside it.
 import { guestMutants } from './guest-mutants.ts'
+import { largeMutants } from './large-mutants.ts'
 import { lateMutants } from './late-mutants.ts'
 import { timeMutants } from './time-mutants.ts'
 import { liarMutants } from './liar-mutants.ts'
@@ -416,8 +417,8 @@ const watchMutants: readonly Mutant[] = [
   {
     name: 'a watch that resumes in mid-transaction gets all of it again (P22)',
     file: 'node/store/history.ts',
-    find: 'event.revision > revision && keyOf(event).startsWith(prefix))\n      if (events.length > 0) missed',
-    replace: 'keyOf(event).startsWith(prefix))\n      if (events.length > 0) missed',
+    find: 'event.revision > revision && keyOf(event).startsWith(prefix) && concerns(event)',
+    replace: 'keyOf(event).startsWith(prefix) && concerns(event)',
     hunts: scenario('many who watch (P22)'),
   },
   {
@@ -464,4 +465,4 @@ const loopMutants: readonly Mutant[] = [
 ]
 
 /** Every wrong variant. */
-export const mutants: readonly Mutant[] = [...loopMutants, ...elections, ...log, ...answers, ...standbys, ...changes, ...readMutants, ...stateMutants, ...clusterMutants, ...memoryMutants, ...leaseMutants, ...lateMutants, ...timeMutants, ...watchMutants, ...liarMutants, ...guestMutants]
+export const mutants: readonly Mutant[] = [...loopMutants, ...elections, ...log, ...answers, ...standbys, ...changes, ...readMutants, ...stateMutants, ...clusterMutants, ...memoryMutants, ...leaseMutants, ...lateMutants, ...timeMutants, ...watchMutants, ...liarMutants, ...guestMutants, ...largeMutants]

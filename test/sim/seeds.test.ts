@@ -3,7 +3,7 @@
 // time limit: all time is virtual, and the file runs in the processor time that others leave.
 import assert from 'node:assert/strict'
 import { createEngine } from '../../protocol/engine/engine.ts'
-import { describeOptions, drawnOptions } from '../../sim/options.ts'
+import { describeOptions, drawnOptions, firstLargeSeed } from '../../sim/options.ts'
 import type { RunOptions } from '../../sim/options.ts'
 import { runOnce } from '../../sim/run.ts'
 import { scenarios } from '../../sim/scenarios.ts'
@@ -27,6 +27,9 @@ describe('sim / seeds', function () {
       for (let seed = first; seed < first + groupSize; seed++) holds(drawnOptions(seed, undefined, faultyMs))
     })
   }
+  it('seeds of large clusters keep every promise', () => {
+    for (let seed = firstLargeSeed; seed < firstLargeSeed + 24; seed += 4) holds(drawnOptions(seed, undefined, faultyMs))
+  })
   it('a seed replays to the last byte, with and without recording', () => {
     for (const seed of [5, 77]) {
       const results = [false, false, true].map((recording) => runOnce(drawnOptions(seed, undefined, 10_000), createEngine, recording))
@@ -39,7 +42,7 @@ describe('sim / liars', function () {
   this.timeout(0)
   for (const role of ['witness', 'guest'] as const) {
     it(`whatever a ${role} says that does not vote, it changes what is its own and stops nobody`, () => {
-      const liars = scenarios.filter(({ options }) => options.liar === role)
+      const liars = scenarios.filter(({ options }) => options.liar === role && options.smallUpTo === undefined)
       assert.equal(liars.length, 1)
       for (const { options } of liars) for (let seed = 1; seed <= 10; seed++) holds({ ...options, seed })
     })
