@@ -69,6 +69,8 @@ export class SizeTrial {
   readonly #elections = electionSafety()
   readonly #copies = countCopies()
   readonly #sent = new Map<PeerId, { messages: number; bytes: number }>()
+  /** The holder to which each follower is attached, as its requests show. */
+  readonly #relays = new Map<PeerId, PeerId>()
   readonly #batches = new WeakSet<GossipBatch>()
   readonly #acknowledged: string[] = []
   #written = 0
@@ -81,7 +83,10 @@ export class SizeTrial {
   constructor(machines: number, seed = 1) {
     const safety = [this.#elections, stateMachineSafety(), exactlyOnce(), noLeaseOfPastTerms('')]
     const watcher = allWatchers([...safety, this.#copies, {
-      carried: (from, _to, message) => this.#count(from, 1, this.#isWeighing ? encodeMessage(clusterId, message).length : 0),
+      carried: (from, to, message) => {
+        this.#count(from, 1, this.#isWeighing ? encodeMessage(clusterId, message).length : 0)
+        if (message.body.kind === 'relayAsk') this.#relays.set(from, to)
+      },
       published: (from, batch) => {
         if (!this.#batches.has(batch)) this.#count(from, this.#cluster.peers.length - 1, 0)
         this.#batches.add(batch)
@@ -112,7 +117,7 @@ export class SizeTrial {
 
   busy(seconds: number): BusyTraffic {
     const { world, network, peers, guests } = this.#cluster
-    const attached = Map.groupBy(guests, (guest) => guest.engine.status().attachment?.holders[0])
+    const attached = Map.groupBy(guests, ({ id }) => this.#relays.get(id))
     const changes = new Map<string, Change>()
     const everyHolderMs: number[] = []
     const everyMachineMs: number[] = []
