@@ -1,5 +1,6 @@
 // What can go wrong with an upgrade: the package, the machines, or another upgrade.
 import { defineError } from '../base/errors.ts'
+import { someOf } from '../base/many.ts'
 
 export const notAPackage = defineError<{ reason: string }>({
   code: 'SHOAL_NOT_A_PACKAGE',
@@ -9,7 +10,7 @@ export const notAPackage = defineError<{ reason: string }>({
 
 export const notUpgradable = defineError<{ peers: readonly string[] }>({
   code: 'SHOAL_NOT_UPGRADABLE',
-  message: ({ peers }) => `${peers.join(', ')} cannot be upgraded from here: Shoal was not installed there, or is too old for it`,
+  message: ({ peers }) => `${someOf(peers)} cannot be upgraded from here: Shoal was not installed there, or is too old for it`,
   remedy: 'Nothing was changed. Where an older version is installed, run `shoal install` of the new one once. Machines of `shoal up` and containers run the copy or the image that started them: renew that, and start them again.',
 })
 
@@ -33,6 +34,6 @@ export const packageTooOld = defineError<{ version: string; known: number; agree
 
 export const otherProcessor = defineError<{ processor: string; peers: readonly string[] }>({
   code: 'SHOAL_OTHER_PROCESSOR',
-  message: ({ processor, peers }) => `the package is for processors of type ${processor}, and ${peers.join(', ')} cannot run it`,
+  message: ({ processor, peers }) => `the package is for processors of type ${processor}, and ${someOf(peers)} cannot run it`,
   remedy: 'Nothing was changed. Make the package with `shoal bundle` on a machine whose processor is like theirs.',
 })

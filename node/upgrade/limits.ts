@@ -17,3 +17,11 @@ export const rebootLeaderWaitMs = 3 * looksWithoutWish * upgradeLookMs
 export const rebootPauseMs = 20 * 3_600_000
 /** From this feature level on every peer that may lead knows turns to reboot, and keeps upgrades apart from them. */
 export const rebootsLevel = 8
+
+/** In a large cluster this share of the machines may have a turn at once, and no more than `atOnceMost`. */
+export const atOnceShare = 0.1
+export const atOnceMost = 50
+/** There some machine is always broken or switched off: so many may fail, as a share of those that did well. More stop the others. */
+export const toleratedShare = 0.05
+/** The Pods of so many machines that wait to reboot are read in one look; the others are looked at next time. */
+export const judgedMost = 100

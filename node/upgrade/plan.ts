@@ -1,25 +1,11 @@
-// Decides how an upgrade goes on: whose machine is next, when all go back, and when it is over. One machine at a time, the leader's
-// last, and the next one only when the last is back and well. Pure: the leader carries out what is answered, and any other peer that
-// leads by then goes on from the agreed wish.
-import type { PeerId } from '../../protocol/base/ids.ts'
+// Decides how an upgrade goes on: whose machine is next, when all go back, and when it is over. One machine at a time, or in a large cluster
+// one batch; the leader's last, and the next only when the last is back and well. Pure: the leader carries out what is answered, and any
+// other peer that leads by then goes on from the agreed wish.
 import type { OtherProcessor } from '../base/control.ts'
+import { someOf } from '../base/many.ts'
 import type { Build } from '../platform/build.ts'
-import type { Aim, Report, Wish } from './records.ts'
-
-/** A member as the leader sees it. */
-export interface Machine {
-  readonly peer: PeerId
-  readonly name: string
-  readonly leads: boolean
-  readonly votes: boolean
-  readonly state: 'alive' | 'suspect' | 'gone'
-  /** Whether its Node is Ready; true of a witness, which has none. */
-  readonly ready: boolean
-  /** It has the turn to reboot, and is not overdue. */
-  readonly reboots?: boolean
-  /** Undefined where Shoal was not installed, or is too old to say anything. */
-  readonly report: Report | undefined
-}
+import { atOnce, chooseSeveral, inOrder, isDependedOn, type Machine, majorityHindrance, tolerated } from './machines.ts'
+import { type Aim, type Report, turnsOf, type Wish, withTurns } from './records.ts'
 
 /** What to do now: agree on the wish as it goes on, or wait, and for what. */
 export type Step =
@@ -31,6 +17,8 @@ export type Step =
  * own daemon to come back, with what it takes to unpack and copy.
  */
 export const turnMostMs = 15 * 60_000
+
+const notBack = `it was not back within ${turnMostMs / 60_000} minutes`
 
 /** The machine's attempt at what the wish aims at; undefined without one. */
 const attemptAt = (wish: Wish, { report }: Machine): Report['attempt'] =>
@@ -61,22 +49,16 @@ export function owes(wish: Wish, machine: Machine): boolean {
 const suffers = (wish: Wish, machine: Machine): boolean =>
   attemptAt(wish, machine)?.outcome === 'well' && (machine.state !== 'alive' || (!machine.ready && !wish.unready.includes(machine.peer)))
 
-/** Who leads hands that over only once, and whoever votes is missed more than who does not. */
-const rank = ({ leads, votes }: Machine): number => (leads ? 2 : votes ? 1 : 0)
-
-/** Who comes first. */
-export const inOrder = (a: Machine, b: Machine): number => rank(a) - rank(b) || (a.name < b.name ? -1 : 1)
-
-const named = (machines: readonly Machine[]): string => machines.map(({ name }) => name).join(', ')
+const named = (machines: readonly Machine[]): string => someOf(machines.map(({ name }) => name))
 
 /** The wish turned round: whoever took the build gives it back. */
 export function goBack(wish: Wish, why: string, nowMs: number): Wish {
-  const { turn: _, ...rest } = wish
-  return { ...rest, aim: 'back', reached: false, passed: [], why, sinceMs: nowMs }
+  return { ...withTurns(wish, []), aim: 'back', reached: false, passed: [], why, sinceMs: nowMs }
 }
 
 /** The next step of an upgrade. */
 export function planUpgrade(wish: Wish, machines: readonly Machine[], nowMs: number): Step {
+  if (wish.inBatches === true) return planBatches(wish, machines, nowMs)
   if (wish.turn !== undefined) return endTurn(wish, machines.find(({ peer }) => peer === wish.turn), nowMs)
   if (wish.aim === 'forward' && wish.why !== undefined) return { kind: 'change', wish: goBack(wish, wish.why, nowMs) }
   const ill = failsAll(wish) ? machines.filter((machine) => suffers(wish, machine)) : []
@@ -102,7 +84,7 @@ function endTurn(wish: Wish, machine: Machine | undefined, nowMs: number): Step 
     if (machine.state === 'gone' && attemptAt(wish, machine) === undefined) return { kind: 'change', wish: next }
     if (!isLate(wish, nowMs)) return { kind: 'wait', for: `${machine.name}, whose turn it is` }
   }
-  if (failsAll(wish)) return { kind: 'change', wish: goBack(wish, `${machine.name}: ${result?.reason ?? `it was not back within ${turnMostMs / 60_000} minutes`}`, nowMs) }
+  if (failsAll(wish)) return { kind: 'change', wish: goBack(wish, `${machine.name}: ${result?.reason ?? notBack}`, nowMs) }
   return { kind: 'change', wish: result === undefined ? { ...next, passed: [...wish.passed, machine.peer] } : next }
 }
 
@@ -121,20 +103,71 @@ function choose(wish: Wish, machines: readonly Machine[], nowMs: number): Step {
   return next === undefined ? { kind: 'wait', for: '' } : { kind: 'change', wish: { ...wish, turn: next.peer, sinceMs: nowMs } }
 }
 
+/** The next step in a large cluster, where some machine is always off or broken: a few of those neither hold the others up nor take them back. */
+function planBatches(wish: Wish, machines: readonly Machine[], nowMs: number): Step {
+  if (wish.turn !== undefined) return endBatch(wish, machines, nowMs)
+  const back = (why: string): Step => ({ kind: 'change', wish: goBack(wish, why, nowMs) })
+  if (wish.aim === 'forward' && wish.why !== undefined) return back(wish.why)
+  const well = machines.filter((machine) => resultAt(wish, machine)?.outcome === 'well').length
+  if (!failsAll(wish)) return chooseBatch(wish, machines, well, nowMs)
+  const isTooMuch = (some: readonly Machine[]): boolean => some.length > tolerated(well)
+  const failed = machines.filter((machine) => {
+    const result = resultAt(wish, machine)
+    return result === undefined ? wish.passed.includes(machine.peer) : result.outcome === 'undone'
+  })
+  const cause = failed.find(isDependedOn) ?? (isTooMuch(failed) ? failed[0] : undefined)
+  if (cause !== undefined) {
+    const others = failed.filter((machine) => machine !== cause)
+    return back(`${cause.name}: ${resultAt(wish, cause)?.reason ?? notBack}${others.length === 0 ? '' : `; it also failed on ${named(others)}`}`)
+  }
+  const ill = machines.filter((machine) => suffers(wish, machine))
+  if (!ill.some(isDependedOn) && !isTooMuch([...failed, ...ill])) return chooseBatch(wish, machines, well, nowMs)
+  return isLate(wish, nowMs) ? back(`${named(ill)}: not well after the upgrade`) : { kind: 'wait', for: `${named(ill)} to be well again` }
+}
+
+/** A batch is over when each of it has a result, has gone before it began, or is late. */
+function endBatch(wish: Wish, machines: readonly Machine[], nowMs: number): Step {
+  const batch = new Set(turnsOf(wish))
+  const isAtWork = (machine: Machine): boolean => resultAt(wish, machine) === undefined && (machine.state !== 'gone' || attemptAt(wish, machine) !== undefined)
+  const atWork = machines.filter((machine) => batch.has(machine.peer) && isAtWork(machine))
+  if (atWork.length > 0 && !isLate(wish, nowMs)) return { kind: 'wait', for: `${named(atWork)}, whose turn it is` }
+  return { kind: 'change', wish: { ...withTurns(wish, []), passed: [...wish.passed, ...atWork.map(({ peer }) => peer)], sinceMs: nowMs } }
+}
+
+/** Nobody has the turn: who gets it, if anybody. The leader leaves out of the batch whom disruption budgets forbid. */
+function chooseBatch(wish: Wish, machines: readonly Machine[], well: number, nowMs: number): Step {
+  const owing = machines.filter((machine) => machine.state !== 'gone' && owes(wish, machine))
+  if (owing.length === 0) return wish.reached ? { kind: 'wait', for: 'machines that are off' } : { kind: 'change', wish: { ...wish, reached: true, sinceMs: nowMs } }
+  const rebooting = machines.filter(({ reboots }) => reboots === true)
+  if (rebooting.length > 0) return { kind: 'wait', for: `the reboot of ${named(rebooting)}` }
+  const isForward = wish.aim === 'forward'
+  const hasPackage = ({ isHolder, state, report }: Machine): boolean => isHolder === true && state === 'alive' && report?.holds === wish.package.hash
+  if (isForward && !machines.some(hasPackage)) return { kind: 'wait', for: 'a machine that holds the state and has the package' }
+  // One that goes back may be ill by the very build that it has.
+  const candidates = owing.filter(({ state }) => state === 'alive' || !isForward)
+  const batch = chooseSeveral({ machines, candidates, away: [], most: atOnce(machines.length, well) })
+  const [first] = batch
+  if (first === undefined) return { kind: 'wait', for: `word of ${named(owing)}` }
+  const hindrance = isForward ? majorityHindrance(first, machines) : undefined
+  if (hindrance !== undefined) return { kind: 'wait', for: `voters, before the turn of ${first.name}: ${hindrance}` }
+  return { kind: 'change', wish: { ...withTurns(wish, batch.map(({ peer }) => peer)), sinceMs: nowMs } }
+}
+
 /** Where a machine stands, for people. */
 export function standing(wish: Wish, machine: Machine): { readonly text: string; readonly failed: boolean } {
   const attempt = resultAt(wish, machine)
   const is = (text: string, failed = false): { readonly text: string; readonly failed: boolean } => ({ text, failed })
   const toward: { readonly [aim in Aim]: string } = { forward: 'is being upgraded', back: 'goes back to the version that it had' }
   if (attempt?.outcome === 'undone') return is(`${wish.aim === 'forward' ? 'went back to the version that it had' : 'kept the new version'}: ${attempt.reason ?? ''}`, true)
-  if (wish.turn === machine.peer) return is(toward[wish.aim])
-  if (wish.passed.includes(machine.peer)) return is('gave no word during its turn', true)
+  if (wish.turn === machine.peer || wish.alongside?.includes(machine.peer) === true) return is(toward[wish.aim])
+  if (wish.passed.includes(machine.peer) && (wish.inBatches !== true || attempt === undefined)) return is('gave no word during its turn', true)
   if (machine.report === undefined) return is('says nothing: Shoal is not installed there, or too old', true)
   const isNew = machine.report.build.id === wish.build.id
   if (!isNew && !fits(wish.build, machine)) return is('keeps its version: the package is for another type of processor')
   if (owes(wish, machine)) {
     if (machine.state !== 'alive') return is(wish.aim === 'forward' ? 'is off, and gets the new version when it returns' : 'is off, and goes back when it returns')
     if (wish.aim === 'back') return is('waits for its turn to go back')
+    if (wish.inBatches === true) return is('waits for its turn')
     return is(machine.report.holds === wish.package.hash ? 'has the package' : 'fetches the package')
   }
   if (isNew) return is('runs the new version')

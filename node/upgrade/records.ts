@@ -1,10 +1,17 @@
 // What the cluster agrees on about an upgrade: the wish, which the leader carries on step by step, and a report of each peer on its own
 // machine. Both are read with care, since a newer build may have written them; one that cannot be understood counts as none.
 import type { PeerId } from '../../protocol/base/ids.ts'
+import type { Write } from '../../protocol/message/transaction.ts'
 import type { Build } from '../platform/build.ts'
-import { isObject, type Json, parseObject, strings, upgradeKey, upgradeReportsPrefix } from '../peer/records.ts'
+import { isObject, type Json, parseObject, putJson, strings, upgradeKey, upgradeReportsPrefix } from '../peer/records.ts'
 import type { StateReader } from '../store/types.ts'
 import { type RebootRequest, requestRecord } from './reboots/records.ts'
+
+/**
+ * What a wish in batches says of single machines. Every machine gets the wish again at each step, so that stays short, and this is with the
+ * holders alone.
+ */
+const rosterKey = '/shoal/upgrade-roster'
 
 /** Towards the wished build, or back to what each machine ran before. */
 export type Aim = 'forward' | 'back'
@@ -27,8 +34,12 @@ export interface Wish {
   readonly from: { readonly [peer: PeerId]: string }
   /** Members that were not Ready then, and need not be afterwards. */
   readonly unready: readonly PeerId[]
-  /** The one peer whose machine may change now. */
+  /** Several machines change at a time, and each fetches the package in its turn. Only in a large cluster, from `sizeLevel` on. */
+  readonly inBatches?: true
+  /** The peer whose machine may change now. */
   readonly turn?: PeerId
+  /** The rest of its batch. */
+  readonly alongside?: readonly PeerId[]
   /** Members whose turn ended without a word of theirs; they get no other for this aim. */
   readonly passed: readonly PeerId[]
   /** When the last step was taken, by the wall clock of the peer that led. */
@@ -76,7 +87,9 @@ export function wishRecord(value: Json | undefined): Wish | undefined {
     aim: aimOf(value['aim']), reached: value['reached'] === true,
     from: Object.fromEntries(Object.entries(from).map(([peer, before]) => [peer, text(before)])),
     unready: strings(value['unready']), passed: strings(value['passed']), sinceMs: number(value['sinceMs']),
+    ...(value['inBatches'] === true ? { inBatches: true } : {}),
     ...(typeof value['turn'] === 'string' ? { turn: value['turn'] } : {}),
+    ...(Array.isArray(value['alongside']) ? { alongside: strings(value['alongside']) } : {}),
     ...(typeof value['why'] === 'string' ? { why: value['why'] } : {}),
   }
 }
@@ -100,8 +113,35 @@ export function reportRecord(value: Json | undefined): Report | undefined {
   return { build, holds: text(value?.['holds']), ...(attempt === undefined ? {} : { attempt }), ...(reboot === undefined ? {} : { reboot }) }
 }
 
-/** The upgrade that was wished last. */
-export const readWish = (store: StateReader): Wish | undefined => wishRecord(parseObject(store.get(upgradeKey)?.value))
+/** The upgrade that was wished last, without its roster: enough to know whose turn it is. */
+export const readShortWish = (store: StateReader): Wish | undefined => wishRecord(parseObject(store.get(upgradeKey)?.value))
+
+/** The upgrade that was wished last. Where the state is not held, one in batches names no machines but those whose turn it is. */
+export function readWish(store: StateReader): Wish | undefined {
+  const wish = parseObject(store.get(upgradeKey)?.value)
+  const roster = wish?.['inBatches'] === true ? parseObject(store.get(rosterKey)?.value) : undefined
+  return wishRecord(roster !== undefined && roster['id'] === wish?.['id'] ? { ...wish, ...roster } : wish)
+}
+
+/** What stores a wish. Of the same one a newer build may have stored more than this one reads, and that is kept. */
+export function wishWrites(store: StateReader, wish: Wish): readonly Write[] {
+  const stored = parseObject(store.get(upgradeKey)?.value)
+  const kept = stored?.['id'] === wish.id ? { ...stored, turn: undefined, alongside: undefined, why: undefined } : {}
+  if (wish.inBatches !== true) return [putJson(upgradeKey, { ...kept, ...wish })]
+  const { from, unready, passed, ...short } = wish
+  const before = readWish(store)
+  const isSame = before?.id === wish.id && before.passed.join() === passed.join()
+  return [putJson(upgradeKey, { ...kept, ...short }), ...(isSame ? [] : [putJson(rosterKey, { id: wish.id, from, unready, passed })])]
+}
+
+/** All whose machines may change now. */
+export const turnsOf = ({ turn, alongside = [] }: Wish): readonly PeerId[] => (turn === undefined ? [] : [turn, ...alongside])
+
+/** The wish with these turns and no others. */
+export function withTurns(wish: Wish, [turn, ...alongside]: readonly PeerId[]): Wish {
+  const { turn: _turn, alongside: _alongside, ...rest } = wish
+  return { ...rest, ...(turn === undefined ? {} : { turn }), ...(alongside.length === 0 ? {} : { alongside }) }
+}
 
 /** The reports of all peers that have made one. */
 export function readReports(store: StateReader): ReadonlyMap<PeerId, Report> {

@@ -10,7 +10,7 @@ import type { Peer } from '../../peer/peer.ts'
 import type { StateReader } from '../../store/types.ts'
 import { packageFromPeers } from '../other-kubelets.ts'
 import type { Settings } from '../settings.ts'
-import type { Machine } from '../../upgrade/plan.ts'
+import type { Machine } from '../../upgrade/machines.ts'
 import { OwnReboot, realSystem } from '../../upgrade/reboots/own-reboot.ts'
 import { isInstalledHere, Station } from '../../upgrade/station.ts'
 import { Upgrader } from '../../upgrade/upgrader.ts'
@@ -35,14 +35,15 @@ function membersOf({ peer, nodes }: UpgradingParts): readonly Omit<Machine, 'rep
   const seen = new Map(peer.members.members().map(({ peerId, state }) => [peerId, state]))
   const leader = peer.status()?.leader
   const voters = peer.voters()
+  const nodeOf = new Map(nodes().map((node) => [node.metadata.name, node]))
   return peer.peers().map((record) => {
-    const node = nodes().find(({ metadata }) => metadata.name === record.name)
-    const readiness = node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status
+    const readiness = nodeOf.get(record.name)?.status?.conditions?.find(({ type }) => type === 'Ready')?.status
     // After its own start a peer holds everybody for alive, and knows better from the agreed state.
     const state = seen.get(record.peer) === 'alive' && readiness === 'Unknown' ? 'suspect' : seen.get(record.peer) ?? 'alive'
     return {
       // A witness leads for a moment, and a guest never; neither may decide what the others run.
       peer: record.peer, name: record.name, leads: record.peer === leader && record.role === 'peer', votes: voters.includes(record.peer),
+      isHolder: record.role === 'peer', zone: record.zone,
       state: state === 'alive' || state === 'suspect' ? state : 'gone',
       ready: readiness === undefined || readiness === 'True',
     }

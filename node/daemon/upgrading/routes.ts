@@ -1,15 +1,18 @@
 // What the control socket answers about upgrades: whether one may begin, its beginning with a package, how it stands, and its end on
 // somebody's wish. Only who may open the socket gets here. Everything that forbids an upgrade is found before anything is changed.
+import { sizeLevel } from '../../../protocol/message/limits.ts'
+import { fewMachines } from '../../base/many.ts'
 import type { Build } from '../../platform/build.ts'
 import { agreedLevel, levelUnchanged } from '../../peer/writes/feature-levels.ts'
-import { putJson, unchanged, upgradeKey } from '../../peer/records.ts'
+import { unchanged, upgradeKey } from '../../peer/records.ts'
 import type { ControlRoutes } from '../control/control-server.ts'
 import { memberStarts } from '../errors.ts'
 import { noUpgrade, notUpgradable, otherProcessor, packageTooOld, upgradeRuns } from '../../upgrade/errors.ts'
 import { upgradeCommitMs } from '../../upgrade/limits.ts'
-import { fits, type Machine, otherProcessors } from '../../upgrade/plan.ts'
-import { type Package, readWish, type Wish } from '../../upgrade/records.ts'
-import { putWish, type Upgrader, type UpgraderDeps } from '../../upgrade/upgrader.ts'
+import type { Machine } from '../../upgrade/machines.ts'
+import { fits, otherProcessors } from '../../upgrade/plan.ts'
+import { type Package, readWish, type Wish, wishWrites } from '../../upgrade/records.ts'
+import type { Upgrader, UpgraderDeps } from '../../upgrade/upgrader.ts'
 
 export type UpgradeRouteParts = Pick<UpgraderDeps, 'store' | 'clock' | 'commit'> & { readonly upgrader: Upgrader; readonly name: string }
 
@@ -29,22 +32,23 @@ export function checkUpgrade(wish: Wish | undefined, machines: readonly Machine[
   return fitting.filter(({ report }) => report?.build.id !== build.id)
 }
 
-/** The wish for a package, as it begins. Pure. */
-export function newWish(build: Build, wanted: Package, machines: readonly Machine[], nowMs: number): Wish {
+/** The wish for a package, as it begins. `agreed` is the feature level. Pure. */
+export function newWish(build: Build, wanted: Package, machines: readonly Machine[], nowMs: number, agreed = 0): Wish {
   return {
     id: `${wanted.hash.slice(0, 12)}-${nowMs}`, build, package: wanted, aim: 'forward', reached: false,
     // Whoever is not named here is left alone, by leaders of older builds too.
     from: Object.fromEntries(machines.flatMap((machine) => (machine.report === undefined || !fits(build, machine) ? [] : [[machine.peer, machine.report.build.id]]))),
     unready: machines.filter(({ state, ready }) => state !== 'alive' || !ready).map(({ peer }) => peer),
     passed: [], sinceMs: nowMs,
+    ...(agreed >= sizeLevel && machines.length > fewMachines ? { inBatches: true } : {}),
   }
 }
 
 /** Routes about upgrades. */
 export function upgradeRoutes({ store, clock, commit, upgrader, name }: UpgradeRouteParts): ControlRoutes {
   const check = (build?: Build): readonly Machine[] => checkUpgrade(readWish(store), upgrader.machines(), agreedLevel(store), build)
-  const change = async (wish: Wish, isNew: boolean): Promise<void> => {
-    const result = await commit({ conditions: [unchanged(store, upgradeKey), levelUnchanged(store)], writes: [isNew ? putJson(upgradeKey, wish) : putWish(store, wish)] }, upgradeCommitMs)
+  const change = async (wish: Wish): Promise<void> => {
+    const result = await commit({ conditions: [unchanged(store, upgradeKey), levelUnchanged(store)], writes: wishWrites(store, wish) }, upgradeCommitMs)
     if (result.kind === 'refused') throw upgradeRuns.make({ version: wish.build.version })
   }
   return {
@@ -59,7 +63,7 @@ export function upgradeRoutes({ store, clock, commit, upgrader, name }: UpgradeR
       try {
         const build = await station.describe(wanted.hash)
         const others = check(build)
-        if (others.length > 0) await change(newWish(build, wanted, upgrader.machines(), clock.wallMs()), true)
+        if (others.length > 0) await change(newWish(build, wanted, upgrader.machines(), clock.wallMs(), agreedLevel(store)))
         isWished = others.length > 0
         return { version: build.version, machines: others.length, otherProcessors: otherProcessors(build, upgrader.machines()) }
       } finally {
@@ -70,7 +74,7 @@ export function upgradeRoutes({ store, clock, commit, upgrader, name }: UpgradeR
     'POST /upgrade/abort': async () => {
       const wish = readWish(store)
       if (wish === undefined || wish.reached || wish.aim === 'back') throw noUpgrade.make({})
-      await change({ ...wish, why: 'somebody aborted the upgrade' }, false)
+      await change({ ...wish, why: 'somebody aborted the upgrade' })
     },
   }
 }

@@ -1,19 +1,25 @@
-// The leader's part in turns to reboot: it has the next step agreed, keeps new Pods off the machine whose turn it is, and evicts those that are under
+// The leader's part in turns to reboot: it has the next step agreed, keeps new Pods off the machines whose turn it is, and evicts those that are under
 // a disruption budget. It keeps nothing between two looks, and is loaded when the first machine asks for a turn.
 import { isDeepStrictEqual } from 'node:util'
+import { sizeLevel } from '../../../protocol/message/limits.ts'
+import type { Write } from '../../../protocol/message/transaction.ts'
+import { fewMachines } from '../../base/many.ts'
 import type { Client } from '../../client/client.ts'
 import { ApiError, isConflict } from '../../client/errors.ts'
-import { nodes, podDisruptionBudgets, pods } from '../../client/resource-types.ts'
+import { nodes, pods } from '../../client/resource-types.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import { hasOtherNode } from '../../objects/pods/shutdown.ts'
 import { isUpgrading, putJson, unchanged, upgradeKey } from '../../peer/records.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
-import { rebootsLevel, upgradeCommitMs } from '../limits.ts'
-import type { Machine } from '../plan.ts'
+import type { StateReader } from '../../store/types.ts'
+import { readShares } from '../budget-reading.ts'
+import { fitsBeside } from '../budget-shares.ts'
+import { judgedMost, looksWithoutWish, rebootsLevel, upgradeCommitMs, upgradeLookMs } from '../limits.ts'
+import type { Machine } from '../machines.ts'
 import type { UpgradeGround } from '../types.ts'
 import { judgeBudgets } from './budgets.ts'
-import { planReboots } from './plan.ts'
-import { readReboots, rebootsKey } from './records.ts'
+import { planReboots, type Several } from './plan.ts'
+import { leavePrefix, readReboots, type Reboots, rebootsKey, rebootTurnsOf, type Turn } from './records.ts'
 
 /** Not a cordon: that is people's, and stays as they have left it. */
 export const rebootTaint = { key: 'shoal.dev/rebooting', effect: 'NoSchedule' } as const
@@ -25,32 +31,53 @@ export async function conductReboots({ store, clock, logger, commit }: UpgradeGr
   const machines = members()
   const conditions = [rebootsKey, upgradeKey].map((key) => unchanged(store, key))
   const before = readReboots(store)
-  const isUpgraded = isUpgrading(store)
-  const heldBy = isUpgraded ? 'an upgrade is under way' : agreedLevel(store) < rebootsLevel ? 'not all machines run a version that takes turns' : undefined
+  const level = agreedLevel(store)
+  const heldBy = isUpgrading(store) ? 'an upgrade is under way' : level < rebootsLevel ? 'not all machines run a version that takes turns' : undefined
+  const isLarge = level >= sizeLevel && machines.length > fewMachines
   const allNodes = (await client.resource(nodes).list()).items
-  const judged = await judgeMachines(client, allNodes, machines.filter(({ report }) => report?.reboot !== undefined))
+  const asking = machines.filter(({ report }) => report?.reboot !== undefined)
+  const shares = await readShares(client, isLarge ? toJudge(before, asking, clock.wallMs()) : asking)
+  const judged = new Map([...shares ?? []].map(([name, own]) => [name, judgeBudgets(own, hasOtherNode(allNodes, name))]))
   const budgets = (name: string) => ({ toDrain: judged.get(name)?.toEvict.length ?? 0, forbidding: judged.get(name)?.forbidding })
-  const next = planReboots(before, { machines, budgets, heldBy, nowMs: clock.wallMs() })
-  const holder = machines.find(({ peer }) => peer === next.turn?.peer)?.name
+  const several: Several = {
+    isJudged: ({ name }) => shares?.has(name) !== false,
+    fits: (machine, beside) => fitsBeside(shares?.get(machine.name), beside.map(({ name }) => shares?.get(name))),
+  }
+  const next = planReboots(before, { machines, budgets, heldBy, several: isLarge ? several : undefined, nowMs: clock.wallMs() })
+  const namesOf = (turns: readonly Turn[]): readonly string[] => machines.filter(({ peer }) => turns.some((turn) => turn.peer === peer)).map(({ name }) => name)
+  // Only turns that were agreed in an earlier look.
+  const agreed = rebootTurnsOf(next).filter(({ peer }) => rebootTurnsOf(before).some((turn) => turn.peer === peer))
   // Before the record: once that says that all is over, nobody looks again.
-  const closed = before.turn !== undefined && next.turn?.stage !== 'returned' ? holder : undefined
-  for (const node of allNodes) if (!await setTaint(client, node, node.metadata.name === closed)) return
-  if (!isDeepStrictEqual(before, next)) {
-    const { kind } = await commit({ conditions, writes: [putJson(rebootsKey, next)] }, upgradeCommitMs)
-    logger.info('turns to reboot went on', { notes: next.notes, outcome: kind })
-  } else if (next.turn?.stage === 'draining') {
-    for (const pod of judged.get(holder ?? '')?.toEvict ?? []) await evict(client, pod)
+  const closed = new Set(namesOf(agreed.filter(({ stage }) => stage !== 'returned')))
+  for (const node of allNodes) if (!await setTaint(client, node, closed.has(node.metadata.name ?? ''))) return
+  const isSame = isDeepStrictEqual(before, next)
+  if (!isSame) {
+    const writes = [putJson(rebootsKey, next), ...(level >= sizeLevel ? leaveWrites(store, next) : [])]
+    const { kind } = await commit({ conditions, writes }, upgradeCommitMs)
+    logger.info('turns to reboot went on', { ...(isLarge ? { turns: namesOf(rebootTurnsOf(next)) } : { notes: next.notes }), outcome: kind })
+    // The record of a large cluster changes in nearly every look.
+    if (!isLarge || kind !== 'applied') return
+  }
+  for (const name of namesOf(agreed.filter(({ stage }) => stage === 'draining'))) {
+    for (const pod of judged.get(name)?.toEvict ?? []) await evict(client, pod)
   }
 }
 
-async function judgeMachines(client: Client, allNodes: readonly Node[], machines: readonly Machine[]): Promise<ReadonlyMap<string, ReturnType<typeof judgeBudgets>>> {
-  const budgets = (await client.resource(podDisruptionBudgets).list()).items
-  const judged = new Map<string, ReturnType<typeof judgeBudgets>>()
-  for (const { name } of budgets.length === 0 ? [] : machines) {
-    const { items } = await client.resource(pods).list({ fieldSelector: `spec.nodeName=${name}` })
-    judged.set(name, judgeBudgets(items, budgets, hasOtherNode(allNodes, name)))
-  }
-  return judged
+/** Those that have a turn, and some of those that could get one: others at each look, so that a budget that holds some back starves none. */
+function toJudge(before: Reboots, asking: readonly Machine[], nowMs: number): readonly Machine[] {
+  const turns = new Set(rebootTurnsOf(before).map(({ peer }) => peer))
+  const mayGo = ({ peer, state, report }: Machine): boolean => !turns.has(peer) && before.past[peer] === undefined && state === 'alive' && report?.reboot?.waitsFor === undefined
+  const waiting = asking.filter(mayGo)
+  const first = (Math.floor(nowMs / (looksWithoutWish * upgradeLookMs)) * judgedMost) % Math.max(1, waiting.length)
+  const some = [...waiting.slice(first), ...waiting.slice(0, first)].slice(0, judgedMost)
+  return [...asking.filter(({ peer }) => turns.has(peer)), ...some]
+}
+
+/** Gives each machine that may go down its own copy of the turn, and takes the others' away. */
+function leaveWrites(store: StateReader, next: Reboots): readonly Write[] {
+  const wanted = new Map(rebootTurnsOf(next).filter(({ stage }) => stage === 'rebooting').map((turn) => [leavePrefix + turn.peer, turn]))
+  const ended = store.range(leavePrefix).items.filter(({ key }) => !wanted.has(key))
+  return [...[...wanted].map(([key, turn]) => putJson(key, turn)), ...ended.map(({ key }): Write => ({ kind: 'delete', key }))]
 }
 
 /** False if the Node has changed meanwhile. */

@@ -1,7 +1,7 @@
 // What `shoal doctor` says of turns to reboot that went wrong. Pure.
 import type { DoctorReport } from '../../base/control.ts'
 import { isOverdue } from './plan.ts'
-import type { Reboots } from './records.ts'
+import { type Reboots, rebootTurnsOf } from './records.ts'
 
 interface Member {
   readonly peer: string
@@ -9,9 +9,11 @@ interface Member {
 }
 
 /** A machine that is not back stops all others; one whose turn failed only itself. */
-export function rebootFindings({ turn, past, notes }: Reboots, peers: readonly Member[], nowMs: number): DoctorReport['findings'] {
+export function rebootFindings(reboots: Reboots, peers: readonly Member[], nowMs: number): DoctorReport['findings'] {
+  const { past, notes } = reboots
+  const missed = new Set(rebootTurnsOf(reboots).filter((turn) => isOverdue(turn, nowMs)).map(({ peer }) => peer))
   return peers.flatMap(({ peer, name }) => {
-    const isMissed = turn?.peer === peer && isOverdue(turn, nowMs)
+    const isMissed = missed.has(peer)
     const note = notes[name]
     if (note === undefined || (!isMissed && past[peer]?.failure === undefined)) return []
     return [{ level: isMissed ? 'broken' : 'warning', text: `${name}: ${note}` } as const]

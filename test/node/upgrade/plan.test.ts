@@ -1,6 +1,7 @@
 // The steps of an upgrade, one by one, as the leader decides them.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { type Machine, otherProcessors, owes, planUpgrade, standing, turnMostMs } from '../../../node/upgrade/plan.ts'
+import type { Machine } from '../../../node/upgrade/machines.ts'
+import { otherProcessors, owes, planUpgrade, standing, turnMostMs } from '../../../node/upgrade/plan.ts'
 import type { Attempt, Wish } from '../../../node/upgrade/records.ts'
 
 const build = (id: string) => ({ id, version: '1.0.0', level: 2, processor: 'x64' })

@@ -4,7 +4,7 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
-import type { Machine } from '../../../node/upgrade/plan.ts'
+import type { Machine } from '../../../node/upgrade/machines.ts'
 import { type Attempt, readWish, type Wish } from '../../../node/upgrade/records.ts'
 import { newWish } from '../../../node/daemon/upgrading/routes.ts'
 import type { StationView } from '../../../node/upgrade/station.ts'

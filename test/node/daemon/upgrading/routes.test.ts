@@ -1,7 +1,7 @@
 // What forbids an upgrade before it begins.
 import { deepEqual, throws } from 'node:assert/strict'
 import { notUpgradable, otherProcessor, packageTooOld, upgradeRuns } from '../../../../node/upgrade/errors.ts'
-import type { Machine } from '../../../../node/upgrade/plan.ts'
+import type { Machine } from '../../../../node/upgrade/machines.ts'
 import { wishRecord } from '../../../../node/upgrade/records.ts'
 import { checkUpgrade, newWish } from '../../../../node/daemon/upgrading/routes.ts'
 

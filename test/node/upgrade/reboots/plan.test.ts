@@ -1,7 +1,7 @@
 // Whose turn it is to reboot, and what the others are told to wait for.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { rebootMostMs, rebootPauseMs, rebootSettleMs } from '../../../../node/upgrade/limits.ts'
-import type { Machine } from '../../../../node/upgrade/plan.ts'
+import type { Machine } from '../../../../node/upgrade/machines.ts'
 import { rebootFindings } from '../../../../node/upgrade/reboots/findings.ts'
 import { planReboots, type RebootView } from '../../../../node/upgrade/reboots/plan.ts'
 import type { RebootRequest, Reboots, Turn } from '../../../../node/upgrade/reboots/records.ts'
