@@ -20,8 +20,8 @@ export interface PeerStatus {
   readonly pid?: number
   /** Of the machine's first process, where `shoal up` made the machine. */
   readonly machinePid?: number
-  /** `peer`: a full peer of which the asked one, a guest, does not know more. */
-  readonly role: 'leader' | 'voter' | 'learner' | 'mirror' | 'witness' | 'guest' | 'peer'
+  /** `peer`: a full peer of which the asked one, a guest, does not know more. `follower`: trusted, and without the state. */
+  readonly role: 'leader' | 'voter' | 'learner' | 'mirror' | 'follower' | 'witness' | 'guest' | 'peer'
   readonly state: 'alive' | 'suspect' | 'dead' | 'left'
   /** Log entries that it is known to lack; undefined where nobody knows. */
   readonly lag?: number
@@ -193,6 +193,8 @@ export interface RecoveryPreview {
 export interface DoctorReport {
   /** The worst first; empty when nothing is wrong. */
   readonly findings: readonly { readonly level: 'broken' | 'warning'; readonly text: string }[]
+  /** In a large cluster: how many machines were not asked, and are not in `views`. */
+  readonly unasked?: number
   /** Who sees whom, by name. */
   readonly views: readonly { readonly name: string; readonly answers: boolean; readonly sees: readonly string[]; readonly misses: readonly string[] }[]
   /** In a cluster with a tunnel. */

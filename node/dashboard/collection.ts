@@ -7,6 +7,8 @@ import type { Item } from './objects.ts'
 
 /** Changes within this time are shown together. */
 const bundleMs = 150
+/** Pages look through a whole collection when they are drawn, so a large one waits longer: 30,000 objects 3 s. */
+const bundleMsEach = 0.1
 /** A collection nobody shows stays live this long, since people go back and forth. */
 const lingerMs = 10_000
 const firstRetryMs = 500
@@ -166,16 +168,16 @@ export class Collection<T extends Item> {
       if (type === 'DELETED') this.#items.delete(item.metadata.uid)
       else this.#items.set(item.metadata.uid, item as T)
     }
-    this.#tell()
+    this.#tell(Math.max(bundleMs, this.#items.size * bundleMsEach))
     return true
   }
 
-  #tell(): void {
+  #tell(waitMs = bundleMs): void {
     this.#sorted = undefined
     this.#bundle ??= setTimeout(() => {
       this.#bundle = undefined
       for (const listener of [...this.#listeners]) listener()
-    }, bundleMs)
+    }, waitMs)
   }
 }
 

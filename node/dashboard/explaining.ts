@@ -13,6 +13,8 @@ export { claimDataOf, sitesIn, troublesOf, volumeRows, why, whyAll } from '../ob
 
 /** Changes within this time are explained together. */
 const gatherMs = 500
+/** In a large cluster an explanation takes long; the next one waits so many times as long. */
+const restTimes = 10
 /** Time alone turns what is waited for into a trouble. */
 const againMs = 5_000
 
@@ -22,6 +24,7 @@ export function follow<T>(explain: (world: World) => T, tell: (answer: T) => voi
   let served: readonly Kind[] | undefined
   let timer: number | undefined
   let dueMs = 0
+  let restMs = 0
   let isWaiting = true
   let isStopped = false
   const runWithin = (delayMs: number): void => {
@@ -30,7 +33,7 @@ export function follow<T>(explain: (world: World) => T, tell: (answer: T) => voi
     dueMs = Date.now() + delayMs
     timer = setTimeout(run, delayMs)
   }
-  const changed = (): void => runWithin(isWaiting ? 0 : gatherMs)
+  const changed = (): void => runWithin(isWaiting ? 0 : Math.max(gatherMs, restMs))
   const kindOf: Source['kindOf'] = (resource) => {
     // Without discovery the answer names kinds and no objects, and a peer that is silent is told of elsewhere.
     if (served === undefined) readKinds().then((all) => { served = all }, () => undefined).finally(changed)
@@ -49,8 +52,10 @@ export function follow<T>(explain: (world: World) => T, tell: (answer: T) => voi
     }
     timer = undefined
     isWaiting = false
+    const beganMs = Date.now()
     const answer = explain(new World({ read, kindOf }, clusterNow()))
-    runWithin(againMs)
+    restMs = (Date.now() - beganMs) * restTimes
+    runWithin(Math.max(againMs, restMs))
     if (isWaiting) return
     for (const [path, end] of subscriptions) {
       if (used.has(path)) continue

@@ -177,6 +177,8 @@ export interface PeersView {
     readonly zone?: string
     readonly trouble?: string
   }[]
+  /** Sentences about all machines, where `peers` has only some, or followers. */
+  readonly census?: readonly string[]
   readonly works: readonly { readonly work: string; readonly peer: string }[]
   readonly views?: readonly { readonly name: string; readonly answers: boolean; readonly sees: readonly string[]; readonly misses: readonly string[] }[]
   /** In a cluster with a tunnel: the path of each pair, also in words. */

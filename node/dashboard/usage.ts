@@ -45,15 +45,19 @@ export function limitOf({ spec }: Pod, resource: 'cpu' | 'memory'): number | und
 
 export const keyOf = ({ metadata: { name, namespace = '' } }: Item): string => `${namespace}/${name}`
 
-/** By namespace and name. Empty where nothing is measured, or the user may not see it. */
-export function useUsage(resource: 'pods' | 'nodes', namespace = ''): ReadonlyMap<string, Use> {
+/**
+ * By namespace and name. Empty where nothing is measured, or the user may not see it. Each machine that is concerned is asked, so of many
+ * objects only those with the labels of `selector` are wanted, or with null none.
+ */
+export function useUsage(resource: 'pods' | 'nodes', namespace = '', selector: string | null = ''): ReadonlyMap<string, Use> {
   const [found, set] = useState<ReadonlyMap<string, Use>>(new Map())
   useEffect(() => {
     const stop = new AbortController()
     const ask = (): void => {
-      if (document.hidden) return
+      if (document.hidden || selector === null) return
+      const query = selector === '' ? '' : `?labelSelector=${encodeURIComponent(selector)}`
       const within = namespace === '' ? '' : `/namespaces/${encodeURIComponent(namespace)}`
-      read<{ readonly items: readonly Measured[] }>(`/apis/metrics.k8s.io/v1beta1${within}/${resource}`, stop.signal)
+      read<{ readonly items: readonly Measured[] }>(`/apis/metrics.k8s.io/v1beta1${within}/${resource}${query}`, stop.signal)
         // Figures are an extra: a list without them is as good, and a silent peer is told elsewhere.
         .then(({ items }) => set(new Map(items.map((item) => [keyOf(item), useOf(item)]))), () => undefined)
     }
@@ -63,7 +67,7 @@ export function useUsage(resource: 'pods' | 'nodes', namespace = ''): ReadonlyMa
       stop.abort()
       clearInterval(timer)
     }
-  }, [resource, namespace])
+  }, [resource, namespace, selector])
   return found
 }
 

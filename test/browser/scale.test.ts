@@ -82,6 +82,18 @@ describe('browser / scale', () => {
     equal(opened.complaints.length, 0)
   })
 
+  it('draws some of many Nodes, those that are not well first, and finds the others by words', async () => {
+    const { page } = opened
+    for (let i = 0; i < 60; i++) await cluster.create('/api/v1/nodes', { metadata: { name: `branch-${i}` } }, { conditions: [{ type: 'Ready', status: 'True' }] })
+    await page.evaluate('location.hash = "/nodes"')
+    await page.getByText('50 of 65').waitFor()
+    equal(await page.locator('.machine').count(), 50)
+    equal(await page.locator('.machine').first().getAttribute('aria-label'), 'ember')
+    await page.getByLabel('Filter Nodes').fill('branch-9')
+    await page.getByText('1 of 65').waitFor()
+    await page.evaluate('location.hash = "/pods"')
+  })
+
   it('is narrowed by words at once', async () => {
     const { page } = opened
     await page.getByLabel('Filter Pods').fill('many-4999')

@@ -1,7 +1,9 @@
 // The verbs that look at a cluster and change who belongs to it.
 import type { BackupStatus, ClusterStatus, PeerStatus, RemovalView } from '../../base/control.ts'
+import { fewMachines } from '../../base/many.ts'
 import { pathWords, roundTripWords } from '../../base/path-words.ts'
 import { couldBeGuests } from '../could-be-guests.ts'
+import { firstLines, machineLines, noteLines, pathCounts } from '../machine-words.ts'
 import { isDaemon, machinePids } from '../machines/pids.ts'
 import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
 import { mergeKubeconfig, ownKubeconfig } from '../merging.ts'
@@ -27,7 +29,9 @@ async function readStatus(context: CliContext, flags: Flags): Promise<ClusterSta
     const seen = pids.size === 0 && inner !== undefined && isDaemon(inner) ? { pid: inner } : pids.get(peer.name)
     return { ...rest, ...seen }
   })
-  const paths = status.network?.tunnel === undefined ? {} : await askDaemon<Pick<ClusterStatus, 'paths'>>(context, flags, { path: '/paths' })
+  // In a large cluster that takes questions to some dozen machines, and tells of those alone.
+  const wantsPaths = peers.length <= fewMachines || flags['verbose'] === true
+  const paths = status.network?.tunnel === undefined || !wantsPaths ? {} : await askDaemon<Pick<ClusterStatus, 'paths'>>(context, flags, { path: '/paths' })
   return { ...status, peers, ...paths }
 }
 
@@ -52,29 +56,29 @@ function showPaths({ network, paths }: ClusterStatus, isVerbose: boolean): reado
   const moving = isMoving ? ['', 'the cluster is between VXLAN and the tunnel: `shoal overlay wireguard` goes on, `shoal overlay vxlan` turns back'] : []
   const pairs = paths?.pairs ?? []
   if (pairs.length === 0) return moving
-  const counts = [...Map.groupBy(pairs, pathWords)].map(([words, some]) => `${some.length} ${words}`)
   const rows = pairs.map((pair) => [...pair.between, pathWords(pair), roundTripWords(pair)])
-  const lines = isVerbose || pairs.length <= pairsShown ? table([['BETWEEN', 'AND', 'PATH', 'ROUND TRIP'], ...rows]) : [`paths (--verbose lists them): ${counts.join('; ')}`]
+  const lines = isVerbose || pairs.length <= pairsShown ? table([['BETWEEN', 'AND', 'PATH', 'ROUND TRIP'], ...rows]) : [`paths (--verbose lists them): ${pathCounts(pairs)}`]
   return ['', ...lines, ...moving]
 }
 
 function show(status: ClusterStatus, isVerbose: boolean): readonly string[] {
   const known = (value: string | number): string => (value === '' || value === 0 ? 'unknown' : String(value))
   const incarnation = status.incarnation === 1 ? '' : `  incarnation ${status.incarnation}`
-  const rows = status.peers.map((p) => [p.name, p.role, p.state, p.lag === undefined ? '-' : String(p.lag), p.address, p.runtime, p.pid === undefined ? '-' : String(p.pid)])
+  const allComplaints = status.volumes === undefined ? [] : complaintLines(status.volumes)
+  const complaints = isVerbose || status.peers.length <= fewMachines ? allComplaints : firstLines(allComplaints)
   return [
     ...(status.removed ? ['this peer was removed from the cluster and takes no writes; what follows is what it knew then', 'to come back: `shoal leave` here, which keeps its volumes, and then `shoal join <invitation>` under the same name', ''] : []),
     `cluster ${status.cluster}${incarnation}  term ${status.term}  leader ${known(status.leader)}  revision ${known(status.revision)}  features ${status.featureLevel}`,
-    ...table([['PEER', 'ROLE', 'STATE', 'LAG', 'ADDRESS', 'RUNTIME', 'PID'], ...rows]),
+    ...machineLines(status.peers, isVerbose),
     ...showPaths(status, isVerbose),
     ...(status.sharedApi === undefined ? [] : ['', `the API of whichever peer lives: ${status.sharedApi}`]),
-    ...(status.volumes === undefined ? [] : ['', ...volumeLines(status.volumes, isVerbose), ...complaintLines(status.volumes)]),
+    ...(status.volumes === undefined ? [] : ['', ...volumeLines(status.volumes, isVerbose), ...complaints]),
     ...(status.backup === undefined ? [] : ['', describeBackup(status.backup)]),
     ...(status.rotation === undefined ? [] : ['', describeRotation(status.rotation)]),
     ...(status.journal === undefined ? [] : ['', journalWords(status.journal)]),
     ...(status.works.length === 0 ? [] : ['', ...table([['WORK', 'PEER', 'EPOCH'], ...status.works.map((w) => [w.work, w.peer, String(w.epoch)])])]),
-    ...status.peers.flatMap((p) => (p.trouble === undefined ? [] : ['', `${p.name}: ${p.trouble}`])),
-    ...status.peers.flatMap((p) => (p.reboot === undefined ? [] : ['', `${p.name}: ${p.reboot}`])),
+    ...noteLines(status.peers, ({ trouble }) => trouble, isVerbose),
+    ...noteLines(status.peers, ({ reboot }) => reboot, isVerbose),
     ...(status.peers.some((p) => p.rootless) ? ['', 'rootless: no cgroup limits, and Pods do not reach the outside'] : []),
   ]
 }
@@ -88,7 +92,7 @@ function showGuests(status: ClusterStatus): readonly string[] {
 export const statusVerb: Verb = {
   usage: 'status',
   summary: 'peers, leader, voters, lag, the paths between machines, volumes and their copies, works and where they run',
-  flags: [['--json', 'as JSON'], ['--watch', 'again every second'], ['--verbose', 'also all paths and volumes of a large cluster, and which peers could be guests'], ...targetFlags],
+  flags: [['--json', 'as JSON'], ['--watch', 'again every second'], ['--verbose', 'also all machines, paths and volumes of a large cluster, and which peers could be guests'], ...targetFlags],
   examples: ['shoal status', 'shoal status --json'],
   run: async (context, _args, flags) => {
     for (;;) {

@@ -1,6 +1,7 @@
 // The verb that says what is wrong: each cause in a sentence, then who sees whom. Its exit status is 1 when something is broken.
 import type { DoctorReport, PathsReport } from '../../base/control.ts'
 import { natWords, pathWords, roundTripWords } from '../../base/path-words.ts'
+import { firstLines, pathCounts } from '../machine-words.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import { table } from '../table.ts'
 import type { Verb } from '../verb.ts'
@@ -22,22 +23,40 @@ const showPaths = ({ pairs, machines }: PathsReport): readonly string[] => [
   ])]),
 ]
 
+function showViews({ views, paths }: DoctorReport): readonly string[] {
+  const rows = views.map((view) => [view.name, view.answers ? 'yes' : 'no', view.sees.join(' ') || '-', view.misses.join(' ') || '-'])
+  return [...table([['PEER', 'ANSWERS', 'SEES', 'MISSES'], ...rows]), ...(paths === undefined ? [] : showPaths(paths))]
+}
+
+/** Of a large cluster only numbers, unless more is asked for: the findings name what is wrong. */
+function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
+  const { findings, views, paths, volumes, unasked } = report
+  const isBrief = unasked !== undefined && !isVerbose
+  const found = findings.length === 0 ? ['nothing is wrong'] : findings.map(({ level, text }) => `${level}: ${text}`)
+  const sample = unasked === undefined ? [] : [
+    `${views.length} of ${views.length + unasked} machines were asked, and ${views.filter(({ answers }) => answers).length} answer: all that hold the state, and some of the others`,
+    'to examine another machine, run `shoal doctor` there',
+  ]
+  const counted = paths === undefined || paths.pairs.length === 0 ? [] : [`paths (--verbose lists them): ${pathCounts(paths.pairs)}`]
+  return [
+    ...(isBrief ? firstLines(found) : found),
+    '',
+    ...sample,
+    ...(isBrief ? counted : showViews(report)),
+    ...(volumes === undefined ? [] : ['', ...volumeLines(volumes, false)]),
+  ]
+}
+
 export const doctorVerb: Verb = {
   usage: 'doctor',
   summary: 'what is wrong between the peers: ports, NATs, clocks, keys, versions, packet sizes, copies of volumes, and who sees whom',
-  flags: [['--json', 'as JSON'], ...targetFlags],
+  flags: [['--json', 'as JSON'], ['--verbose', 'in a large cluster: all findings, and who of those that were asked sees whom'], ...targetFlags],
   examples: ['shoal doctor'],
   run: async (context, _args, flags) => {
-    const { findings, views, paths, volumes } = await askDaemon<DoctorReport>(context, flags, { path: '/doctor', timeoutMs: examineTimeoutMs })
-    if (flags['json'] === true) context.out(JSON.stringify({ findings, views, paths, volumes }, null, 2))
-    else {
-      for (const { level, text } of findings) context.out(`${level}: ${text}`)
-      if (findings.length === 0) context.out('nothing is wrong')
-      context.out('')
-      for (const line of table([['PEER', 'ANSWERS', 'SEES', 'MISSES'], ...views.map((view) => [view.name, view.answers ? 'yes' : 'no', view.sees.join(' ') || '-', view.misses.join(' ') || '-'])])) context.out(line)
-      for (const line of paths === undefined ? [] : showPaths(paths)) context.out(line)
-      for (const line of volumes === undefined ? [] : ['', ...volumeLines(volumes, false)]) context.out(line)
-    }
+    const report = await askDaemon<DoctorReport>(context, flags, { path: '/doctor', timeoutMs: examineTimeoutMs })
+    const { findings, views, unasked, paths, volumes } = report
+    if (flags['json'] === true) context.out(JSON.stringify({ findings, views, unasked, paths, volumes }, null, 2))
+    else for (const line of show(report, flags['verbose'] === true)) context.out(line)
     return findings.some(({ level }) => level === 'broken') ? 1 : 0
   },
 }

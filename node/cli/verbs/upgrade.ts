@@ -1,14 +1,16 @@
-// shoal upgrade: another version for all machines of the cluster, one after the other. The peers do it by themselves; the command gives
+// shoal upgrade: another version for all machines of the cluster, one after the other or, of many, in batches. The peers do it by themselves; the command gives
 // them the package and shows how far they are. It asks again and again, since the daemon that it asks is upgraded too.
 import { createReadStream, existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { OtherProcessor, UpgradeStatus } from '../../base/control.ts'
 import { messageOf } from '../../base/errors.ts'
+import { fewMachines, namesByText, someOf } from '../../base/many.ts'
 import { badArgument, daemonStarts, daemonUnreachable, requestRefused, upgradeWentBack } from '../errors.ts'
 import { makeBundle } from '../installing/bundle.ts'
+import { firstLines } from '../machine-words.ts'
 import { poll } from '../polling.ts'
-import { lineProgress, type Progress } from '../progress.ts'
+import { lineProgress, type Progress, seldom } from '../progress.ts'
 import { table } from '../table.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
@@ -19,6 +21,11 @@ const sendTimeoutMs = 600_000
 const lookEveryMs = 1_000
 /** The asked daemon is silent while it is upgraded, and for no longer than that may take. */
 const silentMostMs = 20 * 60_000
+
+/** Of a large cluster the numbers are said at most so often. */
+const countEveryMs = 10_000
+
+type Standings = UpgradeStatus['machines']
 
 const statusNow = async (context: CliContext, flags: Flags): Promise<UpgradeStatus | undefined> =>
   (await askDaemon<{ readonly upgrade?: UpgradeStatus }>(context, flags, { path: '/upgrade' })).upgrade
@@ -53,15 +60,23 @@ async function nameClosedRoutes(context: CliContext, flags: Flags): Promise<void
   }
 }
 
-/** Says each change until nobody has anything left to do. */
+/** `runs the new version: 412; waits for its turn: 588`. */
+const countWords = (machines: Standings): string =>
+  namesByText(machines, ({ standing, failed }) => (failed ? 'failed' : standing)).map(([standing, names]) => `${standing}: ${names.length}`).join('; ')
+
+/** Says each change until nobody has anything left to do. Of many machines it names only those that fail, and counts the others. */
 async function follow(context: CliContext, flags: Flags, progress: Progress): Promise<UpgradeStatus | undefined> {
   const said = new Map<string, string>()
+  const counting = seldom(progress, countEveryMs, () => performance.now())
   let heardMs = performance.now()
   return poll(async () => {
     try {
       const status = await statusNow(context, flags)
       heardMs = performance.now()
-      for (const { name, standing } of status?.machines ?? []) {
+      const machines = status?.machines ?? []
+      const isLarge = machines.length > fewMachines
+      if (isLarge) counting.step(`${countWords(machines)}${status?.waitsFor === undefined ? '' : ` (waits for ${status.waitsFor})`}`)
+      for (const { name, standing } of machines.filter(({ failed }) => failed || !isLarge)) {
         if (said.get(name) !== standing) progress.step(`${name} ${standing}`)
         said.set(name, standing)
       }
@@ -77,7 +92,7 @@ async function follow(context: CliContext, flags: Flags, progress: Progress): Pr
 /** Names the machines that need another package, and says how to make it; answers what to call the rest. */
 function tellOthers(context: CliContext, machines: readonly OtherProcessor[] = []): string {
   if (machines.length === 0) return 'all machines'
-  context.out(`${machines.map(({ name, processor }) => `${name} (${processor})`).join(', ')}: not upgraded, since the package is for another type of processor. ` +
+  context.out(`${someOf(machines.map(({ name, processor }) => `${name} (${processor})`))}: not upgraded, since the package is for another type of processor. ` +
     'Run `shoal bundle FILE` of the same version on a machine with such a processor, then `shoal upgrade FILE` here')
   return 'all others'
 }
@@ -91,14 +106,19 @@ function conclude(context: CliContext, status: UpgradeStatus | undefined, isAbor
     return 0
   }
   const missing = status?.machines.filter(({ standing }) => standing.startsWith('is off')).map(({ name }) => name) ?? []
-  const all = tellOthers(context, status?.otherProcessors)
-  context.out(missing.length === 0 ? `${all} run version ${status?.version ?? ''}` : `${all} that are on run version ${status?.version ?? ''}; ${missing.join(', ')} will when they return`)
-  return 0
+  const machines = status?.machines ?? []
+  // In a small cluster one failure takes all back.
+  const failed = machines.length > fewMachines ? machines.filter((machine) => machine.failed).map(({ name }) => name) : []
+  if (failed.length > 0) context.out(`${someOf(failed)}: not upgraded. \`shoal upgrade --status\` says why; when that is mended, upgrade again`)
+  const fitting = tellOthers(context, status?.otherProcessors)
+  const all = failed.length === 0 ? fitting : 'all others'
+  context.out(missing.length === 0 ? `${all} run version ${status?.version ?? ''}` : `${all} that are on run version ${status?.version ?? ''}; ${someOf(missing)} will when they return`)
+  return failed.length === 0 ? 0 : 1
 }
 
 export const upgradeVerb: Verb = {
   usage: 'upgrade [file]',
-  summary: 'bring all machines of the cluster to another version, one after the other, while Pods run on; back again if one fails. Without a file: to the version of this command',
+  summary: 'bring all machines of the cluster to another version, one after the other (of many, several at a time), while Pods run on; back again if one fails. Without a file: to the version of this command',
   flags: [
     ['--status', 'show how far the last upgrade is'],
     ['--json', 'with --status: as JSON'],
@@ -139,6 +159,14 @@ function show(context: CliContext, status: UpgradeStatus | undefined): number {
   const { version, aim, over, why, waitsFor, machines } = status
   context.out(`${aim === 'forward' ? 'to' : 'back from'} version ${version}: ${over ? 'done' : 'under way'}${why === undefined ? '' : ` (${why})`}`)
   if (waitsFor !== undefined) context.out(`waits for ${waitsFor}`)
-  for (const line of table([['PEER', 'STANDING'], ...machines.map(({ name, standing }) => [name, standing])])) context.out(line)
+  for (const line of standingLines(machines)) context.out(line)
   return 0
+}
+
+/** A line for each machine; of many, one for each standing, failures first. */
+function standingLines(machines: Standings): readonly string[] {
+  if (machines.length <= fewMachines) return table([['PEER', 'STANDING'], ...machines.map(({ name, standing }) => [name, standing])])
+  const lines = (isFailed: boolean): readonly string[] =>
+    namesByText(machines, ({ standing, failed }) => (failed === isFailed ? standing : undefined)).map(([standing, names]) => `${someOf(names)}: ${standing}`)
+  return [countWords(machines), '', ...firstLines(lines(true), '--json'), ...lines(false)]
 }

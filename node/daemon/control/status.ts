@@ -2,6 +2,7 @@
 import type { ClusterStatus, PeerStatus } from '../../base/control.ts'
 import { timestamp } from '../../base/clock.ts'
 import type { MemberView } from '../../base/views.ts'
+import { isFollower } from '../../../protocol/base/roles.ts'
 import type { EngineStatus, PeerRecord } from '../../../protocol/engine/types.ts'
 import type { Node } from '../../objects/generated/core-v1.ts'
 import { internalAddress } from '../../objects/node-address.ts'
@@ -56,11 +57,12 @@ export interface StatusInput {
 /** Label of a Node that runs without root. */
 export const rootlessLabel = 'shoal.dev/rootless'
 
-function roleOf(record: PeerRecord, { engine, records, self }: StatusInput): PeerStatus['role'] {
+function roleOf(record: PeerRecord, { engine }: StatusInput, isOnGuest: boolean): PeerStatus['role'] {
   if (engine?.leader === record.peer) return 'leader'
+  if (isFollower(record)) return 'follower'
   if (record.role !== 'peer') return record.role
   // A guest has no log to see it in: a full peer tells it who votes (guest-status.ts).
-  if (records.some(({ name, role }) => name === self && role === 'guest')) return 'peer'
+  if (isOnGuest) return 'peer'
   if (engine?.configuration.voters.includes(record.peer)) return 'voter'
   if (engine?.configuration.learners.includes(record.peer)) return 'learner'
   return 'mirror'
@@ -103,8 +105,11 @@ function troubleOf(record: PeerRecord, node: Node | undefined, input: StatusInpu
 export function clusterStatus(input: StatusInput): ClusterStatus {
   const { engine, records } = input
   const nameOf = (peer: string | undefined): string => records.find((record) => record.peer === peer)?.name ?? ''
+  const nodeOf = new Map(input.nodes.map((node) => [node.metadata.name, node]))
+  const stateOf = new Map(input.members.map(({ peerId, state }) => [peerId, state]))
+  const isOnGuest = records.some(({ name, role }) => name === input.self && role === 'guest')
   const peers = records.map((record): PeerStatus => {
-    const node = input.nodes.find((candidate) => candidate.metadata.name === record.name)
+    const node = nodeOf.get(record.name)
     const address = record.endpoints === undefined ? internalAddress(node) ?? hostOf(record.addresses[0]) : endpointsOf(record.endpoints)[0]?.host ?? ''
     const lag = lagOf(record, input)
     const trouble = troubleOf(record, node, input)
@@ -116,8 +121,8 @@ export function clusterStatus(input: StatusInput): ClusterStatus {
       ...(record.zone === '' ? {} : { zone: record.zone }),
       ...(record.name === input.self ? { pid: input.pid } : {}),
       apiServer: record.role === 'witness' ? '' : `https://${address}:${input.apiPort}`,
-      role: roleOf(record, input),
-      state: input.members.find((member) => member.peerId === record.peer)?.state ?? 'alive',
+      role: roleOf(record, input, isOnGuest),
+      state: stateOf.get(record.peer) ?? 'alive',
       ...(lag === undefined ? {} : { lag }),
       runtime: node?.status?.nodeInfo?.containerRuntimeVersion ?? '',
       rootless: node?.metadata.labels?.[rootlessLabel] === 'true',

@@ -12,7 +12,7 @@ import { type ControlRoutes } from './control-server.ts'
 import { fieldOf } from '../../base/control.ts'
 
 /** What is wrong beside the peers' own ways; a witness has no Pods. */
-type ExamineNetwork = () => Promise<DoctorReport['findings']>
+type ExamineNetwork = (isExamined: (node: string) => boolean) => Promise<DoctorReport['findings']>
 
 /** What is known of the tunnel and the machine's networks. */
 type Located = Pick<Location, 'examine' | 'paths'>
@@ -24,9 +24,10 @@ type Complete = (report: DoctorReport) => Promise<DoctorReport>
 export function doctorRoutes({ survivors, agreed }: Pick<Peer, 'survivors' | 'agreed'>, network: ExamineNetwork = () => Promise.resolve([]), location?: Located, complete?: Complete): ControlRoutes {
   return {
     'GET /doctor': async (): Promise<DoctorReport> => {
-      const [{ findings, views }, more, below] = await Promise.all([survivors.examine(), network(), location?.examine()])
+      const names = new Set(survivors.examined().asked.map(({ name }) => name))
+      const [{ findings, ...seen }, more, below] = await Promise.all([survivors.examine(), network((node) => names.has(node)), location?.examine()])
       const disks = agreed.disks.troubles().map((text) => ({ level: 'broken', text }) as const)
-      const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more], views }
+      const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more], ...seen }
       const report = await complete?.(own) ?? own
       return { ...report, findings: report.findings.toSorted((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')) }
     },

@@ -50,11 +50,15 @@ function useCell(used: number | undefined, limit: number | undefined, text: (amo
   return h('span', null, text(used), h('br', null), share)
 }
 
+/** What Pods use is not asked of more machines than these for one list. */
+const measuredMachines = 100
+
 export function Pods({ filter }: PlaceProps): JSX.Element {
   const now = useNow()
   const namespace = namespaceNow()
   const pods = useCollection<Pod>(pathOf(kinds.pods, namespace))
-  const usage = useUsage('pods', namespace)
+  const machines = useMemo(() => new Set(pods.items.map(({ spec }) => spec?.nodeName)).size, [pods.items])
+  const usage = useUsage('pods', namespace, pods.loaded && machines <= measuredMachines ? '' : null)
   const troubles = useTroubles('pods', namespace)
   const healthOf = (pod: Pod): Health => judged(podHealth(pod, now), troubleOf(troubles, kinds.pods, pod))
   const columns = useMemo((): readonly Column<Pod>[] => [

@@ -73,7 +73,7 @@ function Ring({ view }: { readonly view: PeersView }): JSX.Element {
       h('title', null, `${peer.name}: ${peer.role}, ${peer.state}`),
       peer.role === 'leader' ? h('circle', { r: dot + 7, class: 'halo' }) : undefined,
       h('circle', { r: dot, class: 'dot' }),
-      peers.length > 12 ? undefined : h('text', { class: 'role', y: 5 }, { leader: '★', voter: 'V', learner: 'L', mirror: 'M', witness: 'W', guest: 'G' }[peer.role] ?? ''),
+      peers.length > 12 ? undefined : h('text', { class: 'role', y: 5 }, { leader: '★', voter: 'V', learner: 'L', mirror: 'M', follower: 'F', witness: 'W', guest: 'G' }[peer.role] ?? ''),
       peers.length > 40 ? undefined : h('text', { class: 'name', y: dot + 19 }, peer.name))))
 }
 
@@ -93,6 +93,7 @@ export function Peers(): JSX.Element {
     h('h2', null, 'Peers', h('small', null, `term ${view.term} · revision ${view.revision}${view.incarnation > 1 ? ` · incarnation ${view.incarnation}` : ''}`)),
     trouble === '' ? undefined : h('p', { class: 'trouble', role: 'alert' }, `Not live: ${trouble}`),
     hasMajority(view) ? undefined : h('p', { class: 'trouble', role: 'alert' }, 'Most of those who vote are not heard. Until they are back, nothing can be changed; what runs goes on, but for Pods of StatefulSets, which stop.'),
+    view.census?.map((line) => h('p', { class: 'quiet census' }, line.replace(/^./, (first) => first.toUpperCase()), '.')),
     h('div', { class: 'peers-body' },
       h(Ring, { view }),
       h('ul', { class: 'peer-list' }, view.peers.map((peer) => h('li', { key: peer.name },

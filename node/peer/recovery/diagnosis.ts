@@ -1,6 +1,7 @@
 // What `shoal doctor` says: causes in one sentence each, from what this peer sees and what the others answered when they were
 // asked. Pure. It names a port, a clock, a key, a version, a packet size or an incarnation, and says who sees whom.
 // It guesses nothing that the answers do not show.
+import { someOf } from '../../base/many.ts'
 import { joinClockSkewMs } from '../limits.ts'
 import { endpointsOf, hostsOf } from '../addresses.ts'
 import { clockRemedy, offInWords, spanInWords } from '../time/clock-words.ts'
@@ -14,6 +15,8 @@ export interface Finding {
 
 export interface Diagnosis {
   readonly findings: readonly Finding[]
+  /** In a large cluster: how many machines were not asked. */
+  readonly unasked?: number
   /** Row by row who answers: this peer, then the others in the order of their names. `sees`: whom it takes to be alive. */
   readonly views: readonly { readonly name: string; readonly answers: boolean; readonly sees: readonly string[]; readonly misses: readonly string[] }[]
 }
@@ -47,13 +50,19 @@ export function diagnose(own: Sight, looked: readonly Looked[], ends: { readonly
   return { findings: findings.sort((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')), views }
 }
 
+/** The diagnosis of a large cluster, of which `unasked` machines were not asked; `missed` names those of them that are not heard. */
+export function withUnasked(diagnosis: Diagnosis, unasked: number, missed: readonly string[]): Diagnosis {
+  const finding = broken(`also not heard, and not asked why: ${someOf(missed)}; \`shoal status --verbose\` lists them`)
+  return { ...diagnosis, findings: missed.length === 0 ? diagnosis.findings : [finding, ...diagnosis.findings], unasked }
+}
+
 const broken = (text: string): Finding => ({ level: 'broken', text })
 const warning = (text: string): Finding => ({ level: 'warning', text })
 
 function agreement(own: Sight, looked: readonly Looked[], nameOf: (peer: string) => string): readonly Finding[] {
   if (own.quorum) return []
   const voters = own.role === 'guest' ? votersBy(looked) : own.voters
-  if (voters === undefined) return [broken(`no peer that holds the state answers ${own.name}, which is a guest: nothing changes there, and its Pods that must be unique are stopped`)]
+  if (voters === undefined) return [broken(`no peer that holds the state answers ${own.name}, which has no copy of it: nothing changes there, and its Pods that must be unique are stopped`)]
   const answering = new Set([own.peer, ...looked.flatMap(({ sight }) => (sight === undefined ? [] : [sight.peer]))])
   const missing = voters.filter((voter) => !answering.has(voter)).map(nameOf)
   const there = voters.length - missing.length

@@ -8,13 +8,15 @@ import { timestamp, type Clock } from '../../base/clock.ts'
 import { ClusterClock } from '../../base/cluster-clock.ts'
 import type { ShoalError } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
+import { fewMachines } from '../../base/many.ts'
 import type { MembershipView } from '../../base/views.ts'
 import { validity } from '../../identity/certificates.ts'
 import type { StateReader } from '../../store/types.ts'
 import type { Reply } from '../writes/asking.ts'
 import type { DataDirectory, PeerIdentity } from '../data-directory.ts'
 import { incarnationLeft, noNewerIncarnation, recoveryImpossible, recoveryNotNeeded } from '../errors.ts'
-import { diagnose, type Diagnosis } from './diagnosis.ts'
+import { diagnose, type Diagnosis, withUnasked } from './diagnosis.ts'
+import { chooseExamined, type Examined } from './examined.ts'
 import { mayFollow, standing, type Lineage } from '../lineage.ts'
 import { longQuestionBytes, provenLevel } from '../limits.ts'
 import { agreedLevel } from '../writes/feature-levels.ts'
@@ -85,9 +87,18 @@ export class Survivors {
     return Promise.all(peers().filter((record) => record.peer !== identity().key.peerId).map((record) => this.#lookAt(record)))
   }
 
+  /** Whom `examine` would ask now. */
+  examined(): Examined {
+    const { peer, misses } = this.sight()
+    return chooseExamined(this.#deps.peers(), peer, new Set(misses))
+  }
+
   /** What is wrong, as far as this peer and those that it reaches can tell. */
   async examine(): Promise<Diagnosis> {
-    const looked = await Promise.all((await this.look()).map(async (one): Promise<Looked> => {
+    const machines = this.#deps.peers().length
+    const { asked, missed } = this.examined()
+    const answers = await Promise.all(asked.map((record) => this.#lookAt(record)))
+    const looked = await Promise.all(answers.map(async (one): Promise<Looked> => {
       if (one.sight === undefined) return one
       // Longer than any packet: a way that carries only short ones breaks here.
       const long = await this.#ask(one.record.peer, { kind: 'look', padding: 'x'.repeat(longQuestionBytes) })
@@ -96,7 +107,8 @@ export class Survivors {
     const { node, serving } = this.#deps.identity()
     const certificateMs = Math.min(...[node, serving].map((pair) => validity(pair.certificate).toMs))
     const { clock, sharesTime } = this.#deps
-    return diagnose(this.sight(), looked, { certificateMs }, sharesTime?.() === true ? clock.wallMs() : undefined)
+    const diagnosis = diagnose(this.sight(), looked, { certificateMs }, sharesTime?.() === true ? clock.wallMs() : undefined)
+    return machines <= fewMachines ? diagnosis : withUnasked(diagnosis, machines - asked.length - 1, missed.map(({ name }) => name))
   }
 
   async #lookAt(record: PeerRecord): Promise<Looked> {

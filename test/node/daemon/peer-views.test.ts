@@ -1,9 +1,11 @@
 // Who sees whom is asked for only while somebody looks, not more often than the limit, and never waited for.
-import { equal } from 'node:assert/strict'
+import { deepEqual, equal } from 'node:assert/strict'
 import { silentLogger } from '../../../node/base/logger.ts'
 import type { ClusterStatus, DoctorReport } from '../../../node/base/control.ts'
+import { clusterStatus } from '../../../node/daemon/control/status.ts'
 import { peerViewsAgeMs } from '../../../node/daemon/limits.ts'
 import { PeerViews } from '../../../node/daemon/peer-views.ts'
+import { largeStatus } from '../../support/fleet/large-status.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 
 const status: ClusterStatus = { cluster: 'c', incarnation: 1, term: 1, leader: 'a', revision: 5, featureLevel: 1, removed: false, peers: [], works: [] }
@@ -24,6 +26,13 @@ describe('daemon / peer views', () => {
     views.read()
     await settled()
     equal(asked, 2)
+  })
+
+  it('of a thousand machines the page gets the holders, some that are not well, and the numbers', () => {
+    const views = new PeerViews({ clock: new ManualClock(), logger: silentLogger, status: () => clusterStatus(largeStatus(1_000)), examine: () => Promise.resolve({ findings: [], views: [] }) })
+    const { peers, census } = views.read()
+    equal(Array.isArray(peers) && peers.length, 52)
+    deepEqual(Array.isArray(census) && census.slice(0, 2), ['1000 machines: 980 alive, 20 dead', '32 hold the state (5 of them vote), 968 followers'])
   })
 
   it('a failure is not kept: the next reader asks again', async () => {
