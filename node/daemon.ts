@@ -282,7 +282,7 @@ class Daemon {
           roleChanged: restart,
           machine: location,
         },
-        { ...location.peerSettings(this.#multiaddrs()), maxVoters: this.#options.maxVoters, works, seed, version, featureLevel: this.#options.featureLevel },
+        { ...location.peerSettings(this.#multiaddrs()), maxVoters: this.#options.maxVoters, holders: this.#options.holders, works, seed, version, featureLevel: this.#options.featureLevel },
       ),
     )
     logger.child('daemon').debug('the peer runs')

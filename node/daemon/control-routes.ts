@@ -59,6 +59,8 @@ export interface MemberParts {
   /** On disk: archives of images on their way. */
   readonly archivesDirectory: string
   readonly manage: RemovalDeps
+  /** So many machines hold the state. */
+  readonly holders?: number
   /** Has other peers take the images that would be lost with this one. Throws SHOAL_PEER_HOLDS_IMAGES. */
   readonly handOverImages?: () => Promise<void>
   /** What is wrong between Pods. */
@@ -71,11 +73,11 @@ export interface MemberParts {
 export function memberRoutes(parts: MemberParts): ControlRoutes {
   const { store, peer, clock, name, access } = parts
   const refuse = (): Promise<never> => Promise.reject(alreadyMember.make({ name }))
-  const examine = async (): Promise<DoctorReport['findings']> => [
+  const ofState = (): DoctorReport['findings'] => [
     ...pressureFindings(access.nodes()),
     ...rebootFindings(readReboots(store), peer.peers(), clock.wallMs()),
-    ...await parts.examineNetwork?.() ?? [],
   ]
+  const examine = async (): Promise<DoctorReport['findings']> => [...ofState(), ...await parts.examineNetwork?.() ?? []]
   return {
     'GET /state': () => Promise.resolve(stateOf(name, 'member')),
     'POST /init': refuse,
@@ -101,6 +103,8 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
       await parts.leave()
     },
     ...survivorRoutes(peer, clock, examine, parts.location, (report) => withVolumes(report, parts)),
+    // What `shoal doctor` on a follower does not see itself.
+    'GET /findings': () => withVolumes({ findings: ofState(), views: [] }, parts),
     ...volumeRoutes(parts),
     ...volumeContentRoutes(parts),
     ...replacingRoutes(parts),

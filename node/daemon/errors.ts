@@ -53,8 +53,14 @@ export const guestOnly = defineError<{ name: string; able: string }>({
 
 export const noFullPeer = defineError<{ why: string }>({
   code: 'SHOAL_NO_FULL_PEER',
-  message: ({ why }) => `this machine is a guest and leaves through a full peer, and none answers: ${why}`,
+  message: ({ why }) => `this machine does not hold the state and leaves through a full peer, and none answers: ${why}`,
   remedy: 'Try again when one is in reach. If the cluster is gone for good, end the daemon and empty its data directory.',
+})
+
+export const noHolder = defineError<{ why: string }>({
+  code: 'SHOAL_NO_HOLDER',
+  message: ({ why }) => `this machine passes the command on to one that holds the state, and none answers: ${why}`,
+  remedy: 'Nothing was done. `shoal doctor` says whether this machine is cut off; `shoal status` shows which machines hold the state.',
 })
 
 export const noSuchClaim = defineError<{ claim: string }>({

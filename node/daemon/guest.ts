@@ -1,7 +1,9 @@
-// What a guest runs on top of its peer, in order: the way to the API of full peers, that API's port here, network and Pods. It holds no
-// state and no keys of the cluster, so its control socket refuses all that takes them and names a full peer that does it.
+// What a guest or a follower runs on top of its peer, in order: the way to the API of full peers, that API's port here, network and Pods. It
+// holds no state and no keys of the cluster. A follower passes on the commands that take them; a guest refuses these and names a full peer.
+import { isFollower, storedRole } from '../../protocol/base/roles.ts'
 import { createClient } from '../client/client.ts'
 import { Informers } from '../client/informers.ts'
+import { withOutlines } from '../client/remote/outlines.ts'
 import { remoteTransport } from '../client/remote-transport.ts'
 import { nodes, pods, services } from '../client/resource-types.ts'
 import { dialMachine } from '../identity/machine-dial.ts'
@@ -9,26 +11,30 @@ import { DataDirectory } from '../peer/data-directory.ts'
 import type { Peer } from '../peer/peer.ts'
 import { ClusterAccess } from './cluster-access.ts'
 import { type ControlRoutes } from './control/control-server.ts'
-import { fieldOf } from '../base/control.ts'
+import { type ClusterStatus, type DoctorReport, fieldOf } from '../base/control.ts'
 import { stateOf } from './control/fresh-routes.ts'
 import { statusOf } from './control/status.ts'
 import { doctorRoutes } from './control/survivor-routes.ts'
 import { alreadyMember, guestOnly } from './errors.ts'
 import { ApiPassage } from './guests/api-passage.ts'
-import { fullPeerHosts, fullPeers } from './guests/full-peers.ts'
+import { Passing } from './guests/commands.ts'
+import { followerRoutes, namedInState, withFindingsOfState } from './guests/follower-routes.ts'
+import { fullPeerHosts, fullPeers, holdersToAsk } from './guests/full-peers.ts'
 import { leaveAsGuest, moveOffGuest } from './guests/guest-leaving.ts'
 import { askStatus } from './guests/guest-status.ts'
 import type { NamedImages } from './images/keeper.ts'
 import { imagesIn } from './images/named.ts'
 import { farewellMs } from './limits.ts'
-import { kubeletCertificates, type MemberDeps, runMachine } from './machine.ts'
+import { keepsImages, kubeletCertificates, type MemberDeps, runMachine } from './machine.ts'
 import { recordProcess } from './process-metrics.ts'
 import { type Settings, version } from './settings.ts'
+import { endpointByTable } from './upgrading/of-peer.ts'
 
 /** Starts it; answers what its control socket answers. `address` is this machine's. */
 export async function runGuest(deps: MemberDeps, options: Settings, address: string): Promise<ControlRoutes> {
   const { clock, logger, metrics, random, store, peer, location, run, farewell } = deps
-  const { name } = peer.identity.file
+  const { file } = peer.identity
+  const { name } = file
   const { apiPort } = options
   recordProcess(metrics, clock, version)
   const hosts = (): readonly string[] => fullPeerHosts(peer, (bound) => random.integer(bound))
@@ -42,34 +48,44 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
   })
   await run({ start: () => Promise.resolve(), stop: () => api.close() })
   const client = createClient(api)
-  const informers = new Informers({ client, clock, logger: logger.child('client') }, { fromLocalCopy: true })
+  const informers = new Informers({ client: createClient(withOutlines(api)), clock, logger: logger.child('client') }, { fromLocalCopy: true })
   const access = new ClusterAccess({ peer, clock, kubeletPort: options.kubeletPort })
   access.follow(informers.of(nodes), informers.of(services))
   await run(new ApiPassage({ hosts, membership: peer.members, logger: logger.child('daemon') }, { port: apiPort }))
   await run({ start: () => Promise.resolve(informers.start()), stop: () => informers.stop() })
+  const endpoint = (holder: string): ReturnType<typeof endpointByTable> => access.endpoint(holder) ?? endpointByTable(peer, options.kubeletPort, holder)
+  const asking = { passing: new Passing({ holders: () => holdersToAsk(peer), endpoint, membership: peer.members, clock }), clock }
   const namedImages = async (): Promise<NamedImages> => {
+    if (keepsImages(file)) return namedInState(asking)
     const { items } = await client.resource(pods).list({ fieldSelector: `spec.nodeName=${name}` })
     // Also while it is cut off: what it removes then it can have again from the others.
     return { images: new Set(imagesIn(JSON.stringify(items))), isCurrent: true }
   }
   // A guest does not see which images the Pods of other machines run, so none of them gives a right to an image here.
-  const { network, kubelet, shutdown } = await runMachine(deps, options, address, { informers, access, podsOn: () => [], namedImages, node: api, volumes: api, events: client })
+  const { network, kubelet, shutdown, imageKeeper } = await runMachine(deps, options, address, { informers, access, podsOn: () => [], namedImages, node: api, volumes: api, events: client })
   peer.follow({ renewed: (identity) => kubelet.renewCertificates(kubeletCertificates(identity)), removed: () => void kubelet.dismiss() })
-  logger.child('daemon').info('this machine runs Pods as a guest', { name, address })
+  logger.child('daemon').info(`this machine runs Pods as a ${storedRole(file)}`, { name, address })
   const known = (): Promise<never> => Promise.reject(alreadyMember.make({ name }))
+  const ownStatus = (): ClusterStatus => statusOf({ store, peer, access, apiPort })
+  const complete = (report: DoctorReport): Promise<DoctorReport> => (isFollower(file) ? withFindingsOfState(report, asking) : Promise.resolve(report))
+  const ofGuest: ControlRoutes = {
+    'GET /status': () => askStatus(peer, clock, ownStatus()),
+    '*': () => Promise.reject(guestOnly.make({ name, able: anyFullPeer(peer) })),
+  }
   return {
     'GET /state': () => Promise.resolve(stateOf(name, 'member')),
-    'GET /status': () => askStatus(peer, clock, statusOf({ store, peer, access, apiPort })),
     'POST /init': known,
     'POST /join': known,
     'POST /volumes/move-off': async ({ body }) => moveOffGuest(peer, fieldOf(await body(), 'begins') === true),
     'POST /leave': async ({ body }) => {
-      await leaveAsGuest({ peer, kubelet, clock }, fieldOf(await body(), 'force') === true)
+      const isForced = fieldOf(await body(), 'force') === true
+      if (keepsImages(file) && !isForced && !peer.removed()) await imageKeeper.handOver()
+      await leaveAsGuest({ peer, kubelet, clock }, isForced)
       clock.after(farewellMs, farewell)
     },
     ...shutdown.routes(),
-    ...doctorRoutes(peer, () => network.examine(), location),
-    '*': () => Promise.reject(guestOnly.make({ name, able: anyFullPeer(peer) })),
+    ...doctorRoutes(peer, () => network.examine(), location, complete),
+    ...(isFollower(file) ? followerRoutes({ ...asking, access, ownStatus, ownApi: () => `https://${location.host()}:${apiPort}` }) : ofGuest),
   }
 }
 

@@ -47,6 +47,12 @@ export const drainTimeoutMs = 60_000
 export const dismissTimeoutMs = 40_000
 /** How long `shoal status` on a guest waits for a full peer to tell more. */
 export const statusAnswerMs = 1_000
+
+/** A follower passes a command on to the next holder if one has not taken the connection in this time, and tries so many. */
+export const holderConnectMs = 3_000
+export const holdersTriedMost = 8
+/** How long `shoal status` and `shoal doctor` on a follower wait for a holder, before they show what the machine knows itself. */
+export const holderAnswerMs = 5_000
 /** A leaving guest hears this late that it was removed, or that nobody can do it. */
 export const forgottenWithinMs = 15_000
 /** How often a leaving peer looks whether its Pods are gone. */

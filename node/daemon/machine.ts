@@ -2,6 +2,7 @@
 // which they need each other. Both read the cluster through the API; whose API that is, is the caller's matter. It decides nothing itself.
 import { join } from 'node:path'
 import type { Random } from '../../protocol/base/random.ts'
+import { isFollower, isTrusted } from '../../protocol/base/roles.ts'
 import { requestTo } from '../apiserver/kubelets/kubelet-connection.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Startable } from '../base/lifecycle.ts'
@@ -21,10 +22,11 @@ import { createKubelet } from '../kubelet/kubelet.ts'
 import { callRecorder } from '../kubelet/runtime/call-metrics.ts'
 import { criRuntime } from '../kubelet/runtime/cri.ts'
 import { atClusterTime } from '../kubelet/runtime/runtime-times.ts'
+import type { ServeCommand } from '../kubelet/server/access.ts'
 import type { Kubelet, ServerCertificates } from '../kubelet/types.ts'
 import { Network } from '../network/network.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
-import { guestLabel } from '../objects/guest-nodes.ts'
+import { followerLabel, guestLabel } from '../objects/guest-nodes.ts'
 import { dnsAddressOf } from '../objects/services/fixed-addresses.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
 import type { Peer } from '../peer/peer.ts'
@@ -81,6 +83,8 @@ export interface MachineAccess {
   readonly volumes: Transport
   /** For events of its network. On a full peer it has all rights. */
   readonly events: Client
+  /** On a machine that holds the state. */
+  readonly serveCommand?: ServeCommand
 }
 
 export interface Machine {
@@ -96,10 +100,14 @@ export interface Machine {
 /** Archives of images on their way. */
 export const archivesDirectory = ({ dataDirectory }: Settings): string => join(dataDirectory, 'archives')
 
+/** Whether images that no registry has may be on this machine alone: they are given to holders, and stay on one that becomes a follower. */
+export const keepsImages = (file: Peer['identity']['file']): boolean => file.role === 'peer' || (isFollower(file) && file.logged > 0)
+
 /** Starts them; `address` is this machine's. */
 export async function runMachine(deps: MemberDeps, options: Settings, address: string, api: MachineAccess): Promise<Machine> {
   const { clock, logger, metrics, random, store, journal, peer, location, run } = deps
-  const { file: { name, role } } = peer.identity
+  const { file } = peer.identity
+  const { name, role } = file
   const { informers, access } = api
   const { pods: clusterCidr, services, nodePorts } = location.network
   const [nodeCache, serviceCache] = [informers.of(nodeType).cache, informers.of(serviceType).cache]
@@ -114,7 +122,7 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
       },
       {
         nodeName: name, address, cniDirectory: options.cniDirectory, ipamDirectory: join(options.dataDirectory, 'ipam'), clusterCidr, dnsAddress, domain: clusterDomain,
-        outsideAddress: () => location.outside(), entrances: role !== 'guest',
+        outsideAddress: () => location.outside(), entrances: isTrusted(file),
       },
     ),
   )
@@ -141,15 +149,16 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
       waitEndpointOut: (waited, timeoutMs) => network.waitEndpointOut(waited, timeoutMs),
       admitPod: (uid, addresses) => network.admitPod(uid, addresses),
       preferAddress: (wanted) => network.preferAddress(wanted),
-      imageFromPeers: (image, file, from) => imageFromPeers({
+      imageFromPeers: (image, archive, from) => imageFromPeers({
         membership: fullPeers(peer, from), find: (node) => access.endpoint(node), self: name, below: (bound) => random.integer(bound),
         isLikely: (other) => access.nodes().some((node) => node.metadata.name === other && listsImage(node, image)),
-      }, image, file),
+      }, image, archive),
       imageSources: imagePeers,
       machineRefusal: (certificate, kind, image = '') => refusedDeed(certificate, kind, peer.peers(), (node) => [...api.podsOn(node)].some((pod) => namesImage(pod, image))),
       packageFile: (hash) => upgrader.station?.packageFile(hash),
       undoReach: { nodes: () => access.nodes(), journalSinceMs: () => journal.reach().oldestMs },
       serveCopies: async (asked, exchange) => (await copying.station()).desk.answer(asked, exchange),
+      serveCommand: api.serveCommand,
       networkReady: () => network.ready(),
       place: () => location.nodePlace(),
       isShuttingDown: () => shutdown.isUnderWay,
@@ -160,7 +169,7 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
     },
     {
       nodeName: name, addresses: location.internal(),
-      labels: { ...(options.rootless ? { [rootlessLabel]: 'true' } : {}), [guestLabel]: role === 'guest' ? 'true' : null },
+      labels: { ...(options.rootless ? { [rootlessLabel]: 'true' } : {}), [guestLabel]: isTrusted(file) ? null : 'true', [followerLabel]: isFollower(file) ? 'true' : null },
       dataDirectory: join(options.dataDirectory, 'kubelet'), knownDirectory: '/var/lib/kubelet', volumesDirectory: join(options.dataDirectory, 'volumes'), peerData: { directory: options.dataDirectory, shown: ['cni', 'kubelet', 'volumes'] },
       archivesDirectory: archivesDirectory(options), volatileDirectory: '/run/shoal/kubelet', wardenDirectory: '/run/shoal/warden', podLogDirectory: '/var/log/pods', containerLogDirectory: '/var/log/containers',
       criEndpoint: options.criEndpoint, ctrPath: 'ctr', port: options.kubeletPort, listenAddress: undefined,
@@ -181,7 +190,7 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
   await run(upgrader)
   const imageKeeper = await run(new ImageKeeper(
     { store: kubelet.images, peers: imagePeers, named: api.namedImages, clock, logger: logger.child('daemon') },
-    { makesCopies: role !== 'guest', unusedMs: options.unusedImageSeconds * 1000 },
+    { makesCopies: keepsImages(file), unusedMs: options.unusedImageSeconds * 1000 },
   ))
   return { network, kubelet, upgrader, shutdown, imagePeers, imageKeeper, copying }
 }
@@ -199,7 +208,7 @@ function copyingOf({ clock, logger, metrics, random, peer }: MemberDeps, options
     recorder: createEventRecorder({ ...common, client: api.events, random, metrics }, 'volume-copies', self),
     volumes: api.informers.of(persistentVolumes),
     membership: peer.members,
-    isFullPeer: (node) => peer.peers().some(({ name, role }) => name === node && role === 'peer'),
+    isFullPeer: (node) => peer.peers().some((record) => record.name === node && isTrusted(record)),
     address: (node) => {
       const endpoint = api.access.endpoint(node)
       return endpoint === undefined ? undefined : requestTo(endpoint)

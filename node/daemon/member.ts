@@ -2,6 +2,7 @@
 // Pods; works.ts is the rest. It is a file of its own so that it is loaded last: the others wait for a word of a peer that comes back, and
 // the peer speaks long before all this is there. It decides nothing itself.
 import { randomUUID } from 'node:crypto'
+import { isFollower } from '../../protocol/base/roles.ts'
 import { createApiServer, type ApiServer } from '../apiserver/api-server.ts'
 import { commandFact, sessionFact } from '../apiserver/verbs/author.ts'
 import type { ClusterStatus, DoctorReport } from '../base/control.ts'
@@ -12,6 +13,8 @@ import { horizontalPodAutoscalers, nodes, services } from '../client/resource-ty
 import { authenticatedGroup, mastersGroup, nodesGroup } from '../identity/users.ts'
 import { DataDirectory } from '../peer/data-directory.ts'
 import type { Peer } from '../peer/peer.ts'
+import { Succession } from '../peer/holders/succession.ts'
+import { readPeerNamed } from '../peer/records.ts'
 import { judgeOfPeople } from '../peer/keys/issued.ts'
 import { giveVoteUp, type RemovalDeps, removeSelf } from '../peer/joining/removal.ts'
 import { mainThreadWait } from '../platform/processor-wait.ts'
@@ -23,8 +26,11 @@ import { changeRoutes } from './control/undo-routes.ts'
 import { overlayRoutes } from './control/overlay-routes.ts'
 import { memberRoutes } from './control-routes.ts'
 import type { ControlRoutes } from './control/control-server.ts'
+import { commandsOfFollowers } from './guests/commands.ts'
+import { fitnessOf } from './guests/fitness.ts'
 import { guestFarewells } from './guests/guest-leaving.ts'
 import { tellStatus } from './guests/guest-status.ts'
+import type { NamedImages } from './images/keeper.ts'
 import { namedImages } from './images/named.ts'
 import { uploadsOnDemand } from './images/on-demand.ts'
 import { drain, endRest, forgetNode } from './leaving.ts'
@@ -77,7 +83,8 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       store: shown, agreed: concealing(peer.agreed, dataKey), resources, clock, random, metrics, kubelets: access, logger, mainWaitedMs: mainThreadWait(),
       ids: { uid: () => randomUUID(), suffix: (length) => nameSuffix(random.integer.bind(random), length) },
       tokenKeys: () => peer.keys.tokenVerifiers(), signToken: (keyId, input) => peer.signing.token(keyId, input), proxyCertificate: () => access.frontProxy(), isMember: (certificate) => isMember(store, certificate), judgePerson: judgeOfPeople(store, () => peer.keys.formerAuthorities()),
-      isGuest: (node) => peer.peers().some((one) => one.name === node && one.role === 'guest'),
+      isGuest: (node) => readPeerNamed(store, node)?.role === 'guest',
+      isFollower: (node) => isFollower(readPeerNamed(store, node)),
       images: uploads.answer,
       release: agreedRelease(store),
       featureLevel: () => agreedLevel(store),
@@ -103,9 +110,11 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   await run(api)
   await run(new RemovalWatch({ store, removed: (isChanged) => api.dropStrangers(isChanged) }))
   await run({ start: () => Promise.resolve(informers.start()), stop: () => informers.stop() })
+  const named = async (): Promise<NamedImages> => ({ isCurrent: await api.storage.fresh() === undefined, images: await namedImages(store) })
+  const served = Promise.withResolvers<ControlRoutes>()
   const { network, kubelet, upgrader, shutdown, imagePeers, imageKeeper, copying } = await runMachine(deps, options, address, {
     informers, access, podsOn: (node) => api.podsOn(node), events: client, node: api.transport({ name: `system:node:${name}`, groups: [nodesGroup, authenticatedGroup] }),
-    namedImages: async () => ({ isCurrent: await api.storage.fresh() === undefined, images: await namedImages(store) }),
+    namedImages: named, serveCommand: commandsOfFollowers(served.promise, logger.child('daemon')),
     // A node's own rights do not reach so far.
     volumes: api.transport({ name: 'system:shoal:local-path', groups: [mastersGroup] }),
   })
@@ -126,6 +135,8 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   })
   logger.child('daemon').info('this peer serves', { name, address, processorMs: processorMs() })
   await run(new JournalSecrets({ journal, peer, clock, logger: logger.child('daemon') }))
+  const fitness = (node: string): ReturnType<typeof fitnessOf> => fitnessOf(informers.of(nodes).cache.get(node))
+  await run(new Succession({ store, peer, clock, logger: logger.child('peer'), fitness }, options))
   const changes = changeRoutes({
     name, journal, store: shown, resources, clock, reveal: (row) => revealed(row, dataKey, earlierKey), fresh: () => api.storage.fresh(),
     transport: (session) => api.transport({ name: 'shoal-admin', groups: [mastersGroup], extra: { [commandFact]: ['shoal undo'], [sessionFact]: [session] } }),
@@ -145,23 +156,23 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
     }
     clock.after(farewellMs, deps.farewell)
   }
-  return {
-    peer,
-    manage,
-    api,
-    objects,
-    copying,
-    routes: {
-      ...memberRoutes({
-        store, peer, access, client, clock, manage, name, apiPort: options.apiPort, host: () => location.host(), archivesDirectory: archivesDirectory(options), leave, journal,
-        ranges: location.network, examineNetwork: () => network.examine(), location, handOverImages: () => imageKeeper.handOver(),
-      }),
-      ...overlayRoutes({ store, commit: manage.commit, location, nodes: () => access.nodes() }),
-      ...changes,
-      ...shutdown.routes(),
-      ...upgradeRoutes({ store, clock, commit: manage.commit, upgrader, name }),
+  const routes: ControlRoutes = {
+    ...memberRoutes({
+      store, peer, access, client, clock, manage, name, apiPort: options.apiPort, host: () => location.host(), archivesDirectory: archivesDirectory(options), leave, journal,
+      ranges: location.network, examineNetwork: () => network.examine(), location, handOverImages: () => imageKeeper.handOver(), holders: options.holders,
+    }),
+    ...overlayRoutes({ store, commit: manage.commit, location, nodes: () => access.nodes() }),
+    ...changes,
+    ...shutdown.routes(),
+    ...upgradeRoutes({ store, clock, commit: manage.commit, upgrader, name }),
+    // For a follower that has held the state, and still keeps images.
+    'GET /images/named': async () => {
+      const { images, isCurrent } = await named()
+      return { images: [...images], isCurrent }
     },
   }
+  served.resolve(routes)
+  return { peer, manage, api, objects, copying, routes }
 }
 
 const apiServingOf = ({ identity: { serving, authority }, keys }: Peer): { readonly certificate: string; readonly privateKey: string; readonly clientCa: string } => ({

@@ -1,17 +1,18 @@
 // Which machines' certificates count at the API: those of peers and guests in the agreed table, by name and by id, since a name may be given
 // anew. A witness runs no Pods and asks the API for nothing. When somebody leaves the table, or is trusted otherwise than before, what he still
 // has open here is ended at once.
+import { storedRole } from '../../protocol/base/roles.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { IsMember } from '../identity/authentication.ts'
 import { boundPeer, isNodeCertificateOf } from '../identity/certificates.ts'
 import type { CertificateNames } from '../identity/certificates.ts'
-import { parseObject, peerKeyOf, peerRecord, peersPrefix } from '../peer/records.ts'
+import { parseObject, peerRecord, peersPrefix, readPeer } from '../peer/records.ts'
 import { behind, storeClosed } from '../store/errors.ts'
 import type { StateReader, StateWatch, StoreEvent } from '../store/types.ts'
 
 /** Whether a machine's certificate is that of a peer or a guest that belongs to the cluster now. */
 export function isMember(store: Pick<StateReader, 'get'>, certificate: CertificateNames): boolean {
-  const record = peerRecord(parseObject(store.get(peerKeyOf(boundPeer(certificate) ?? ''))?.value))
+  const record = readPeer(store, boundPeer(certificate) ?? '')
   return record !== undefined && record.role !== 'witness' && isNodeCertificateOf(certificate, record.name, record.peer)
 }
 
@@ -65,5 +66,5 @@ export class RemovalWatch implements Startable {
 function changedTrust(event: StoreEvent): readonly string[] {
   if (event.kind === 'delete') return []
   const [now, before] = [event.value, event.previous].map((row) => peerRecord(parseObject(row?.value)))
-  return now === undefined || before === undefined || now.role === before.role ? [] : [now.peer]
+  return now === undefined || before === undefined || storedRole(now) === storedRole(before) ? [] : [now.peer]
 }

@@ -195,8 +195,8 @@ export const readPeer = (store: Pick<StateReader, 'get'>, peer: string): PeerRec
 /** The member of this name. Guests do not keep the rows by which it is found. */
 export function readPeerNamed(store: Pick<StateReader, 'get'>, name: string): PeerRecord | undefined {
   const row = store.get(nameKeyOf(name))
-  const peer: unknown = row === undefined ? undefined : JSON.parse(new TextDecoder().decode(row.value))
-  return typeof peer === 'string' ? readPeer(store, peer) : undefined
+  // The id stands there as a JSON string, and has nothing that is escaped.
+  return row === undefined ? undefined : readPeer(store, new TextDecoder().decode(row.value).slice(1, -1))
 }
 
 /** All peers of the agreed table, by name. */

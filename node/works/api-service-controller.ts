@@ -1,4 +1,4 @@
-// Keeps what every cluster begins with, and the endpoints of the API's own Services: the peers whose Nodes are known, without guests and those that shut down. It is a
+// Keeps what every cluster begins with, and the endpoints of the API's own Services: the peers whose Nodes are known, without guests, followers and those that shut down. It is a
 // controller like the others, from the composition root, because it joins the API server's plan with the controllers' loop.
 import { bootstrapCluster, makeApiBalancer, planApiEndpoints } from '../apiserver/bootstrap.ts'
 import { bootstrapGatewayApi, upgradeGatewayApi } from '../apiserver/gateway/bootstrap.ts'
@@ -16,7 +16,7 @@ import { familyOf } from '../objects/services/ip-families.ts'
 import { apiBalancer, apiService } from '../objects/api-services.ts'
 import type { AddressPool } from '../objects/services/address-pool.ts'
 import type { Node } from '../objects/generated/core-v1.ts'
-import { isGuestNode } from '../objects/guest-nodes.ts'
+import { holdsState } from '../objects/guest-nodes.ts'
 import { internalAddress } from '../objects/node-address.ts'
 import { isShutDown } from '../objects/pods/shutdown.ts'
 import { sameJson } from '../objects/pods/fnv.ts'
@@ -60,7 +60,7 @@ export function apiServiceController(port: number, featureLevel = (): number => 
     const poolInformer = deps.informers.of(addressPools)
     // Without a pool the Service would only wait, and say so. Who names a single address has something else in mind for it.
     const isBalanced = (): boolean => poolInformer.cache.list().reduce((sum, pool) => sum + freeToGive(pool), 0) > 1
-    const apiAddress = (node: Node): string | undefined => (isGuestNode(node) ? undefined : internalAddress(node))
+    const apiAddress = (node: Node): string | undefined => (holdsState(node.metadata.labels) ? internalAddress(node) : undefined)
     const addresses = (): readonly string[] => {
       const all = nodeInformer.cache.list().filter((node) => apiAddress(node) !== undefined)
       const staying = all.filter((node) => !isShutDown(node))

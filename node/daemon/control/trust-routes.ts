@@ -15,6 +15,8 @@ import { fieldOf } from '../../base/control.ts'
 export interface TrustParts {
   readonly peer: Pick<Peer, 'agreed' | 'identity' | 'keys' | 'role'>
   readonly manage: RemovalDeps
+  /** So many machines hold the state. */
+  readonly holders?: number
 }
 
 /** A new cluster agrees a moment after its first peer started on what all of it knows. Where guests are not known after that, the act itself says why. */
@@ -24,7 +26,7 @@ async function whenGuestsAreKnown({ store, clock }: RemovalDeps): Promise<void> 
 }
 
 /** Routes of `shoal token` and `shoal peer trust`. */
-export function trustRoutes({ peer, manage }: TrustParts): ControlRoutes {
+export function trustRoutes({ peer, manage, holders }: TrustParts): ControlRoutes {
   return {
     'GET /tokens': () => Promise.resolve(listInvitations(manage.store).map((one) => ({ ...one, hasExpired: Date.parse(one.expires) <= manage.clock.wallMs() }))),
     'POST /tokens': async ({ body }) => {
@@ -41,7 +43,7 @@ export function trustRoutes({ peer, manage }: TrustParts): ControlRoutes {
       if (typeof trusted !== 'boolean') throw new RangeError('`trusted` is true or false')
       // If this copy takes the machine for a guest, nothing is written that could be refused; so the copy must not be old.
       await peer.agreed.barrier(manageTimeoutMs)
-      await changeTrust({ ...manage, keys: peer.keys }, argument, trusted).catch((error: unknown) => {
+      await changeTrust({ ...manage, keys: peer.keys, holders }, argument, trusted).catch((error: unknown) => {
         // The others send a guest no entries, so a peer that makes itself one may hear of its new role instead of the answer.
         const isDone = !trusted && argument === peer.identity.file.name && peer.role.confirmed === 'guest'
         if (!isDone || !noAgreement.is(error)) throw error

@@ -1,13 +1,16 @@
 // Those who hold the state, as a machine asks them for what it lacks: by the agreed table, the live ones first.
-import type { MembershipView } from '../../base/views.ts'
+import { isTrusted } from '../../../protocol/base/roles.ts'
+import type { PeerRecord } from '../../../protocol/engine/types.ts'
+import type { MembershipView, MemberView } from '../../base/views.ts'
 import type { Peer } from '../../peer/peer.ts'
 import { hostsOf } from '../../peer/addresses.ts'
 
 type Known = Pick<Peer, 'peers' | 'members' | 'identity'>
 
-/** Live membership without witnesses and guests: what these send is not to be trusted. With `only`, of that one peer. */
+/** Live membership of those that hold the state: what witnesses and guests send is not to be trusted. With `only`, of that one machine if it is trusted. */
 export function fullPeers(peer: Known, only?: string): MembershipView {
-  const names = (): ReadonlySet<string> => new Set(peer.peers().flatMap(({ name, role }) => (role === 'peer' && name === (only ?? name) ? [name] : [])))
+  const isAsked = (record: PeerRecord): boolean => (only === undefined ? record.role === 'peer' : record.name === only && isTrusted(record))
+  const names = (): ReadonlySet<string> => new Set(peer.peers().filter(isAsked).map(({ name }) => name))
   return {
     members: () => {
       const full = names()
@@ -15,6 +18,13 @@ export function fullPeers(peer: Known, only?: string): MembershipView {
     },
     onChange: (listener) => peer.members.onChange(listener),
   }
+}
+
+/** The names of those that hold the state: those that seem alive first, and of these the leader, which knows most of the others. */
+export function holdersToAsk(peer: Known & Pick<Peer, 'status'>): readonly string[] {
+  const leader = peer.status()?.leader
+  const rank = ({ state, peerId }: MemberView): number => (state === 'alive' ? Number(peerId !== leader) : 2)
+  return fullPeers(peer).members().toSorted((a, b) => rank(a) - rank(b)).map(({ name }) => name)
 }
 
 /**

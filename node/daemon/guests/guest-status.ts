@@ -12,7 +12,9 @@ const topic = 'cluster-status'
 export function tellStatus(status: () => ClusterStatus, frame: Uint8Array): Uint8Array | undefined {
   if (parseObject(frame)?.['what'] !== topic) return undefined
   const { term, revision, works, peers } = status()
-  return Buffer.from(JSON.stringify({ term, revision, works, roles: Object.fromEntries(peers.map(({ name, role }) => [name, role])) }))
+  // Guests and followers it knows by its own table, and a thousand would not fit into the answer.
+  const withLog = peers.filter(({ role }) => !['guest', 'follower'].includes(role))
+  return Buffer.from(JSON.stringify({ term, revision, works, roles: Object.fromEntries(withLog.map(({ name, role }) => [name, role])) }))
 }
 
 const roles: ReadonlyMap<unknown, PeerStatus['role']> = new Map((['leader', 'voter', 'learner', 'mirror', 'witness', 'guest'] as const).map((role) => [role, role]))
