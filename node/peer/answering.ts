@@ -2,6 +2,7 @@
 // at all is decided here for all of them; what the answer is, by whoever it is for.
 import { required } from '../../protocol/base/assert.ts'
 import type { PeerId } from '../../protocol/base/ids.ts'
+import { storedRole } from '../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../protocol/engine/types.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
@@ -58,7 +59,7 @@ export class Answering {
   async #reply(from: PeerId, frame: Uint8Array): Promise<Uint8Array> {
     const { peers, refusals, questions, otherwise } = this.#deps
     const asker = peers().find(({ peer }) => peer === from)
-    const refused = refusedQuestion(frame, asker?.role)
+    const refused = refusedQuestion(frame, asker === undefined ? undefined : storedRole(asker))
     if (refused !== undefined) {
       refusals.refused('question', from, { name: asker?.name, what: refused })
       return refusedAnswer(asker?.name ?? 'who is not in the table')

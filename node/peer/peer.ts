@@ -139,7 +139,7 @@ export class Peer implements Startable {
       store, clock, ask, commit, leader: () => this.status()?.leader, barrier: (timeoutMs) => this.agreed.barrier(timeoutMs),
       guests: () => (this.status()?.leader === self ? this.#others.liveGuests() : []),
     }) : undefined
-    this.role = new OwnRole({ clock, peers: this.#fullPeers, changed: (role) => void this.#takeRole(role) }, file.role)
+    this.role = new OwnRole({ clock, peers: this.#fullPeers, changed: (role) => void this.#takeRole(role) }, storedRole(file))
     this.copies = new KeyCopies(clock)
     this.#hearsay = new Hearsay({
       logger, peers: () => this.#peers, others: this.#others, copies: this.copies, leader: () => this.status()?.leader, hadQuorum: () => this.#hadQuorum,
