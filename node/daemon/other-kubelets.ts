@@ -8,7 +8,7 @@ import { dirname } from 'node:path'
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { type KubeletConnections, type KubeletEndpoint, requestTo } from '../apiserver/kubelets/kubelet-connection.ts'
-import type { Clock } from '../base/clock.ts'
+import { type Clock, delay } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import type { MembershipView, MemberView } from '../base/views.ts'
 import { peerImageRefused } from '../kubelet/errors.ts'
@@ -111,6 +111,12 @@ async function fromPeers(deps: AskingDeps, path: string, file: string, tooLarge:
 
 const isConnectionLost = (error: unknown): boolean => error instanceof Error && 'code' in error && (error.code === 'ECONNRESET' || error.code === 'ERR_STREAM_PREMATURE_CLOSE')
 
+/** A Pod that ends asks each of so many other machines; in a larger cluster it asks none. */
+const withdrawalAskedMost = 32
+
+/** There it waits so long after its own machine has let go of it: six times what a change takes to reach 99 of 100 machines. */
+export const withdrawalSpreadMs = 3_000
+
 export interface WithdrawalDeps {
   readonly membership: MembershipView
   readonly find: KubeletConnections['endpoint']
@@ -121,10 +127,26 @@ export interface WithdrawalDeps {
 }
 
 /**
- * Resolves when no live peer's rules lead to the addresses any more, or after `timeoutMs`. A peer that cannot be asked counts as
- * answered, and so does one that is suspected meanwhile: it is on its way out itself, and an ending Pod must not wait for it.
+ * Resolves when no live peer's rules lead to the addresses any more, or after `timeoutMs`. A few peers are asked. Many are given the
+ * time instead: to ask them would take a connection and a tunnel to each, for every Pod.
  */
-export async function endpointsWithdrawn(deps: WithdrawalDeps, addresses: readonly string[], timeoutMs: number): Promise<void> {
+export function endpointsWithdrawn(deps: WithdrawalDeps, addresses: readonly string[], timeoutMs: number): Promise<void> {
+  const others = deps.membership.members().filter(({ name }) => name !== deps.self)
+  return others.length > withdrawalAskedMost ? withdrawnByTime(deps, addresses, timeoutMs) : withdrawnByAnswers(deps, addresses, timeoutMs)
+}
+
+/** This machine's own rules show that the change of the endpoints is agreed, and on its way to all. */
+async function withdrawnByTime({ clock, own }: WithdrawalDeps, addresses: readonly string[], timeoutMs: number): Promise<void> {
+  const untilMs = clock.bootMs() + timeoutMs
+  await Promise.all(addresses.map((address) => own(address, timeoutMs)))
+  await delay(clock, Math.max(0, Math.min(withdrawalSpreadMs, untilMs - clock.bootMs())))
+}
+
+/**
+ * A peer that cannot be asked counts as answered, and so does one that is suspected meanwhile: it is on its way out itself, and an ending
+ * Pod must not wait for it.
+ */
+async function withdrawnByAnswers(deps: WithdrawalDeps, addresses: readonly string[], timeoutMs: number): Promise<void> {
   const { clock, membership, own, self } = deps
   const alive = (): readonly string[] => membership.members().filter((member) => member.state === 'alive' && member.name !== self).map(({ name }) => name)
   const untilMs = clock.bootMs() + timeoutMs

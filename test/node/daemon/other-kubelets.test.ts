@@ -7,9 +7,10 @@ import { join } from 'node:path'
 import type { RequestListener } from 'node:http'
 import { Readable } from 'node:stream'
 import type { KubeletEndpoint } from '../../../node/apiserver/kubelets/kubelet-connection.ts'
+import { delay } from '../../../node/base/clock.ts'
 import type { MemberView, MembershipView } from '../../../node/base/views.ts'
 import { otherPeerFailed } from '../../../node/daemon/errors.ts'
-import { callKubelet, endpointsWithdrawn, imageFromPeers, packageFromPeers, type WithdrawalDeps } from '../../../node/daemon/other-kubelets.ts'
+import { callKubelet, endpointsWithdrawn, imageFromPeers, packageFromPeers, type WithdrawalDeps, withdrawalSpreadMs } from '../../../node/daemon/other-kubelets.ts'
 import { peerImageRefused } from '../../../node/kubelet/errors.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
@@ -165,5 +166,19 @@ describe('daemon / other kubelets', () => {
     equal(over, false)
     clock.advance(1)
     await work
+  })
+
+  it('in a large cluster a Pod that ends asks nobody, and waits for the spread from when its own machine has let go', async () => {
+    const membership = view(Array.from({ length: 100 }, (_, number) => member(`n${number}`, 'alive')))
+    const find = (): never => { throw new Error('somebody is asked') }
+    const endsAfterMs = async (ownMs: number, timeoutMs: number): Promise<number> => {
+      const clock = new ManualClock()
+      const startMs = clock.bootMs()
+      const own = (): Promise<boolean> => delay(clock, ownMs).then(() => true)
+      const work = endpointsWithdrawn(deps({ clock, membership, find, own }), ['10.244.0.5'], timeoutMs).then(() => true)
+      while (!await Promise.race([work, new Promise((resolve) => setImmediate(resolve, false))])) clock.advance(100)
+      return clock.bootMs() - startMs
+    }
+    deepEqual([await endsAfterMs(700, 5_000), await endsAfterMs(700, 1_000)], [700 + withdrawalSpreadMs, 1_000])
   })
 })
