@@ -16,6 +16,14 @@ export const commandTimeoutMs = 30_000
 export const retryDelayMs = 1_000
 /** A network policy that the kernel refuses by itself is tried again after the time above, then after twice as long, and so on up to this. */
 export const refusedRetryMostMs = 300_000
+/** Narrow watches of one kind (selection.ts); beyond, wider ones take their place. A connection to the API carries 250 requests at a time. */
+export const selectionWatchesMost = 64
+/** The first list of such a watch is waited for so long. Then policies let in, and Ingress serves, only what is known. */
+export const selectionListedMs = 30_000
+/** Pods with certain labels in more namespaces than this are watched by their labels alone. */
+export const namespacesWatchedApart = 8
+/** While policies name more Pods of other machines than this, changes of these gather for up to a second before the rules are made anew. */
+export const promptPolicyPods = 1_000
 /** How often the proxy looks whether its rules are still there: other programs empty the whole ruleset. */
 export const rulesCheckEveryMs = 10_000
 /** Commands to forget tracked connections that may wait; more are dropped, and those connections end by their own timeout. */
@@ -60,6 +68,8 @@ export const ingressBackendConnections = 16_384
 export const ingressKeptConnections = 256
 /** They are kept so long: less than the 5 s of many servers, so that few requests meet the end of their connection. */
 export const ingressKeptMs = 4_000
+/** With more backends than this, connections to those that have gone are looked for once in up to a second, and not at each change. */
+export const ingressPromptBackends = 1_000
 /** A connection is given up so long before the time for which its backend has said that it keeps it. */
 export const ingressKeptMarginMs = 1_000
 /** A request that cannot be sent again takes no connection that was idle for longer: some servers close after 2 s without a hint. */

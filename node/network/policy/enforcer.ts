@@ -1,24 +1,28 @@
 // Keeps the rules of network policies in force on one peer, from its own copy of policies, Pods and namespaces: so they hold without a
 // majority, and while the daemon is away. A new Pod's containers wait until its addresses are in the rules; where the kernel refuses
 // these, Pods that no policy selects go on, and the others wait and are told why. If it refuses those of one policy, the others hold all
-// the same: the Pods of that one are isolated, and hear of it.
+// the same: the Pods of that one are isolated, and hear of it. Of other machines' Pods it follows those that the policies of its own name.
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
 import { messageOf } from '../../base/errors.ts'
+import { Gathering } from '../../base/gathering.ts'
 import type { Logger } from '../../base/logger.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
 import type { Informer } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
+import type { Change } from '../../client/object-cache.ts'
 import { namespaces, networkPolicies, pods } from '../../client/resource-types.ts'
 import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { NetworkPolicy } from '../../objects/generated/networking-v1.ts'
 import { familyOf } from '../../objects/services/ip-families.ts'
 import { runCommand } from '../../platform/processes.ts'
-import { commandTimeoutMs, retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
+import { commandTimeoutMs, promptPolicyPods, retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
 import { objection, transact } from '../nft.ts'
 import { bridgeMac } from '../overlay/bridge.ts'
 import { showBridged } from '../overlay/bridged.ts'
+import { Selection } from '../selection.ts'
 import { concernsPolicies, type Isolation, isolations, isSelected, withoutAllowances } from './model.ts'
+import { namedPods } from './named-pods.ts'
 import { Refusals, sift } from './refusals.ts'
 import { policyRules, policyTable } from './rules.ts'
 
@@ -40,8 +44,10 @@ export class PolicyEnforcer {
   readonly #self: string
   readonly #podCidrs: () => readonly string[]
   readonly #policies: Informer<NetworkPolicy>
-  /** Of all machines; followed from the first policy on. */
-  #pods: Informer<Pod> | undefined
+  readonly #ownPods: Informer<Pod>
+  readonly #namedPods: Selection<Pod>
+  /** Changes of other machines' Pods. */
+  readonly #gathering: Gathering
   readonly #namespaces: Informer<Namespace>
   readonly #loading: CoalescedRun
   readonly #refusals: Refusals
@@ -64,6 +70,10 @@ export class PolicyEnforcer {
     this.#podCidrs = podCidrs
     this.#policies = deps.informers.of(networkPolicies)
     this.#namespaces = deps.informers.of(namespaces)
+    this.#ownPods = deps.informers.of(pods, `spec.nodeName=${self}`)
+    this.#namedPods = new Selection({ ...deps, changed: (change) => this.#namedChanged(change) }, pods)
+    const manyNamed = (): number => (this.#namedPods.size > promptPolicyPods ? this.#namedPods.size : 0)
+    this.#gathering = new Gathering(deps.clock, manyNamed, () => this.#podsChanged())
     this.#refusals = new Refusals(deps.clock)
     const failed = (error: unknown): void => deps.logger.error('the rules of network policies could not be loaded', { error })
     this.#loading = new CoalescedRun({ clock: deps.clock, run: () => this.#load(), failed }, retryDelayMs)
@@ -80,7 +90,12 @@ export class PolicyEnforcer {
     this.#begun = true
     const changed = (): void => this.#loading.changed()
     const checking = every(this.#deps.clock, rulesCheckEveryMs, () => void this.#check())
-    this.#endings.push(() => checking.cancel(), this.#policies.onChange(changed), this.#namespaces.onChange(changed))
+    this.#endings.push(
+      () => checking.cancel(),
+      this.#policies.onChange(changed),
+      this.#namespaces.onChange(changed),
+      this.#ownPods.onChange((change) => this.#ownChanged(change)),
+    )
     changed()
     await this.#loading.whenIdle()
   }
@@ -89,6 +104,8 @@ export class PolicyEnforcer {
   async stop(): Promise<void> {
     this.#stopping.abort()
     for (const end of this.#endings.splice(0)) end()
+    this.#gathering.cancel()
+    await this.#namedPods.stop()
     await this.#loading.stop()
     this.#retry?.cancel()
   }
@@ -97,9 +114,8 @@ export class PolicyEnforcer {
   async admit(uid: string, addresses: readonly string[]): Promise<string | undefined> {
     await this.#deps.informers.whenSynced()
     if (this.#policies.cache.size === 0 || addresses.length === 0) return undefined
-    await this.#followPods()
     this.#early.set(uid, addresses)
-    const isIsolated = this.#isolations().some((one) => one.addresses.some((address) => addresses.includes(address)))
+    const isIsolated = this.#isolations(new Set(), this.#ownPods.cache.list()).some((one) => one.addresses.some((address) => addresses.includes(address)))
     if (!this.#begun) return isIsolated ? 'the Pod network of this machine is not set up yet' : undefined
     this.#loading.changed()
     try {
@@ -111,38 +127,44 @@ export class PolicyEnforcer {
     }
   }
 
-  /** Resolves when all Pods are known. Without a policy nobody on this machine needs those of others, and to follow them is dear. */
-  async #followPods(): Promise<void> {
-    if (this.#pods === undefined) {
-      this.#pods = this.#deps.informers.of(pods)
-      this.#endings.push(this.#pods.onChange(({ kind, object, previous }) => {
-        const { uid = '' } = object.metadata
-        const concerns = this.#early.has(uid) || concernsPolicies(previous, kind === 'deleted' ? undefined : object, this.#early)
-        if (kind === 'deleted' || this.#early.get(uid)?.includes(object.status?.podIP ?? '') === true) this.#early.delete(uid)
-        if (concerns && this.#begun && this.#policies.cache.size > 0) this.#loading.changed()
-      }))
-    }
-    if (this.#pods.hasSynced()) return
-    await this.#pods.whenSynced(this.#stopping.signal)
-    this.#stopping.signal.throwIfAborted()
+  #ownChanged({ kind, object, previous }: Change<Pod>): void {
+    const { uid = '' } = object.metadata
+    const concerns = this.#early.has(uid) || concernsPolicies(previous, kind === 'deleted' ? undefined : object, this.#early)
+    if (kind === 'deleted' || this.#early.get(uid)?.includes(object.status?.podIP ?? '') === true) this.#early.delete(uid)
+    if (concerns) this.#podsChanged()
   }
 
-  #allPods(): readonly Pod[] {
-    return this.#pods?.cache.list() ?? []
+  #namedChanged({ kind, object, previous }: Change<Pod>): void {
+    if (object.spec?.nodeName === this.#self) return
+    if (concernsPolicies(previous, kind === 'deleted' ? undefined : object, this.#early)) this.#gathering.changed()
+  }
+
+  #podsChanged(): void {
+    if (this.#policies.cache.size > 0) this.#loading.changed()
+  }
+
+  /** Follows the Pods that are named now. Undefined if they are known; else it resolves when they are. */
+  #follow(): Promise<unknown> | undefined {
+    return this.#namedPods.need(namedPods(this.#policies.cache.list(), this.#ownPods.cache.list(), this.#namespaces.cache.list()))
+  }
+
+  #knownPods(): readonly Pod[] {
+    const others = this.#namedPods.list().filter((pod) => pod.spec?.nodeName !== this.#self)
+    return [...this.#ownPods.cache.list(), ...others]
   }
 
   /** Why a policy that selects this Pod is not in force. */
   #refusedFor(uid: string): string | undefined {
     const refused = this.#policies.cache.list().filter((policy) => this.#refusals.reason(policy) !== undefined)
-    const pod = refused.length === 0 ? undefined : this.#allPods().find(({ metadata }) => metadata.uid === uid)
+    const pod = refused.length === 0 ? undefined : this.#ownPods.cache.list().find(({ metadata }) => metadata.uid === uid)
     const policy = pod === undefined ? undefined : refused.find((one) => isSelected(one, pod))
     return policy === undefined ? undefined : refusal(policy, this.#refusals.reason(policy) ?? '')
   }
 
-  /** What the policies isolate if only `allowing` of them allow something; without a list, all do. */
-  #isolations(allowing?: ReadonlySet<NetworkPolicy>): readonly Isolation[] {
-    const policies = this.#policies.cache.list().map((policy) => (allowing?.has(policy) === false ? withoutAllowances(policy) : policy))
-    return isolations({ policies, pods: this.#allPods(), namespace: (name) => this.#namespaces.cache.get(name), self: this.#self, early: this.#early })
+  /** What the policies isolate if only `allowing` of them allow something. */
+  #isolations(allowing: ReadonlySet<NetworkPolicy>, known = this.#knownPods()): readonly Isolation[] {
+    const policies = this.#policies.cache.list().map((policy) => (allowing.has(policy) ? policy : withoutAllowances(policy)))
+    return isolations({ policies, pods: known, namespace: (name) => this.#namespaces.cache.get(name), self: this.#self, early: this.#early })
   }
 
   #rulesOf(isolated: readonly Isolation[], bridgeMac: string): string {
@@ -152,7 +174,8 @@ export class PolicyEnforcer {
   async #load(): Promise<void> {
     const { clock, logger } = this.#deps
     // Rules from a part of the Pods would take away what is still in force.
-    if (this.#policies.cache.size > 0) await this.#followPods()
+    for (let listed = this.#follow(); listed !== undefined; listed = this.#follow()) await listed
+    this.#stopping.signal.throwIfAborted()
     const startMs = clock.bootMs()
     const policies = this.#policies.cache.list()
     const allowing = this.#refusals.due(policies)
@@ -195,8 +218,8 @@ export class PolicyEnforcer {
     const { events, logger } = this.#deps
     logger.error('the kernel refuses the rules of a network policy', { namespace: policy.metadata.namespace, name: policy.metadata.name, reason })
     events.event(referenceTo(networkPolicies, policy), 'Warning', refusedEvent, `On ${this.#self}, ${refusal(policy, reason)}`)
-    for (const pod of this.#allPods()) {
-      if (pod.spec?.nodeName === this.#self && isSelected(policy, pod)) events.event(referenceTo(pods, pod), 'Warning', refusedEvent, `Isolated: ${refusal(policy, reason)}`)
+    for (const pod of this.#ownPods.cache.list()) {
+      if (isSelected(policy, pod)) events.event(referenceTo(pods, pod), 'Warning', refusedEvent, `Isolated: ${refusal(policy, reason)}`)
     }
   }
 

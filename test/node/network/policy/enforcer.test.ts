@@ -71,20 +71,24 @@ process.stdout.write(JSON.stringify({ answers, events: events.filter((event, at)
 const shell = 'ip link add shoal0 type bridge; exec "$0" --input-type=module -e "$1" "$2"'
 
 const lazy = `${beginning}
-const objects = new Map([[networkPolicies, []], [pods, []]])
+const closed = (app, from) => ({ metadata: { name: app, namespace: 'shop' }, spec: { podSelector: { matchLabels: { app } }, policyTypes: ['Ingress'], ingress: [{ from: [{ podSelector: { matchLabels: { app: from } } }] }] } })
+const objects = new Map([[networkPolicies, [closed('elsewhere', 'anybody')]], [pods, [pod('free', [])]]])
 const listed = Promise.withResolvers()
-let isFollowed = false
-const plain = informersOf(objects)
-const of = (type) => (type === pods ? (isFollowed = true, { ...plain.of(type), hasSynced: () => objects.get(pods).length > 0, whenSynced: () => listed.promise }) : plain.of(type))
-const enforcer = new PolicyEnforcer({ informers: { ...plain, of }, clock, logger: silentLogger, events: recorder }, 'm1', () => ['10.244.1.0/24'])
+const [followed, buyers] = [[], []]
+const apart = (_, { namespace, labelSelector }) => ({
+  start: () => followed.push(namespace + ' ' + labelSelector), stop: async () => {}, onChange: () => {},
+  hasSynced: () => buyers.length > 0, whenSynced: () => listed.promise, cache: { list: () => buyers },
+})
+const enforcer = new PolicyEnforcer({ informers: { ...informersOf(objects), apart }, clock, logger: silentLogger, events: recorder }, 'm1', () => ['10.244.1.0/24'])
 await enforcer.start()
-const answers = [(await enforcer.admit('free', ['10.244.1.10'])) ?? 'protected', isFollowed]
-objects.set(networkPolicies, [{ metadata: { name: 'closed', namespace: 'shop' }, spec: { podSelector: {}, policyTypes: ['Ingress'] } }])
+const answers = [(await enforcer.admit('free', ['10.244.1.10'])) ?? 'protected', [...followed]]
+objects.get(networkPolicies).push(closed('till', 'buyer'))
+objects.get(pods).push(pod('till', []))
 const admitted = enforcer.admit('till', ['10.244.1.9'])
 answers.push(await Promise.race([admitted.then(() => 'admitted'), new Promise((resolve) => setTimeout(resolve, 200, 'waits'))]))
-objects.set(pods, [pod('till', [])])
+buyers.push({ ...pod('buyer', ['10.244.2.5']), spec: { nodeName: 'm2', containers: [] } })
 listed.resolve()
-answers.push((await admitted) ?? 'protected', ruleset().includes('10.244.1.9 : jump'))
+answers.push((await admitted) ?? 'protected', followed, ['10.244.1.9 : jump', '10.244.2.5'].every((text) => ruleset().includes(text)))
 await enforcer.stop()
 console.log(JSON.stringify(answers))
 `
@@ -112,8 +116,8 @@ describe('network / policy / enforcer', () => {
     ])
   })
 
-  it('follows all Pods from the first policy on, and admits none until it knows them', () => {
-    deepEqual(run(lazy, 'PATH=${PATH#*:}; exec nft "$@"'), ['protected', false, 'waits', 'protected', true])
+  it('follows only the Pods that the policies of its own name, and admits none until it knows them', () => {
+    deepEqual(run(lazy, 'PATH=${PATH#*:}; exec nft "$@"'), ['protected', [], 'waits', 'protected', ['shop app=buyer'], true])
   })
 
   it('one refused policy isolates its Pods, and holds back no other; it is tried again', () => {
