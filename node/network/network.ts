@@ -10,12 +10,11 @@ import type { Metrics } from '../base/metrics.ts'
 import type { MembershipView } from '../base/views.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
 import type { Informers } from '../client/informers.ts'
-import { endpointSlices, namespaces, nodes, services } from '../client/resource-types.ts'
+import { nodes } from '../client/resource-types.ts'
 import { slicesByService } from '../client/slices-by-service.ts'
 import { listeningPorts } from '../platform/kernel/listening-ports.ts'
 import { DnsServer } from './dns/server.ts'
-import type { ZoneView } from './dns/zone.ts'
-import { endpointsIn, serviceNameLabel } from '../objects/services/endpoints.ts'
+import { FollowedZone } from './dns/followed-zone.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
 import { raise } from './conntrack.ts'
 import type { Entrances } from './entrances.ts'
@@ -27,7 +26,6 @@ import type { OverlayBackend } from './overlay/backend.ts'
 import { outsideInterface } from './overlay/outside.ts'
 import { Overlay } from './overlay/overlay.ts'
 import { VxlanBackend } from './overlay/vxlan/vxlan.ts'
-import { suspension, trusted } from './proxy/model.ts'
 import { FlowsDriver } from './proxy/flows-driver.ts'
 import { HealthPorts } from './proxy/health-ports.ts'
 import { PeerPorts } from './proxy/peer-ports.ts'
@@ -62,9 +60,6 @@ export interface NetworkOptions {
   /** Whether load balancer addresses, Ingresses and Gateways are served here; not by a guest. */
   readonly entrances: boolean
 }
-
-const byClusterIp = 'cluster-ip'
-const byEndpointAddress = 'endpoint-address'
 
 /** Resolvers of this machine, as its resolv.conf names them. */
 function upstreamResolvers(own: string): readonly string[] {
@@ -151,7 +146,9 @@ export class Network implements Startable {
     this.#healthPorts = new HealthPorts(this.#deps, this.#options.nodeName)
     this.#healthPorts.start()
     await ip('addr', 'replace', `${this.#options.dnsAddress}/32`, 'dev', 'lo')
-    this.#dns = new DnsServer({ ...this.#deps, view: this.#zoneView(), version: this.#zoneVersion() }, { address: this.#options.dnsAddress, port: 53, upstreams: () => upstreamResolvers(this.#options.dnsAddress) })
+    const zone = new FollowedZone(this.#deps, this.#options.nodeName, this.#options.domain)
+    this.#endings.push(zone.follow())
+    this.#dns = new DnsServer({ ...this.#deps, view: () => zone.view, version: () => zone.version }, { address: this.#options.dnsAddress, port: 53, upstreams: () => upstreamResolvers(this.#options.dnsAddress) })
     await this.#dns.start()
     if (!this.#options.entrances) return
     const { Entrances } = await import('./entrances.ts')
@@ -160,49 +157,12 @@ export class Network implements Startable {
     await this.#entrances.start()
   }
 
-  #zoneView(): () => ZoneView {
-    const { informers, membership } = this.#deps
-    const [serviceInformer, sliceInformer, namespaceInformer] = [informers.of(services), informers.of(endpointSlices), informers.of(namespaces)]
-    serviceInformer.addIndex(byClusterIp, (service) => service.spec?.clusterIPs ?? [service.spec?.clusterIP ?? ''])
-    sliceInformer.addIndex(byEndpointAddress, (slice) => endpointsIn(slice).flatMap((endpoint) => (endpoint.hostname === undefined ? [] : endpoint.addresses)))
-    const slicesOf = slicesByService(informers)
-    const rest = {
-      domain: this.#options.domain,
-      service: (namespace: string, name: string) => serviceInformer.cache.get(`${namespace}/${name}`),
-      slices: (namespace: string, name: string) => slicesOf(`${namespace}/${name}`),
-      hasNamespace: (namespace: string) => namespaceInformer.cache.get(namespace) !== undefined,
-      serviceByAddress: (address: string) => serviceInformer.cache.byIndex(byClusterIp, address)[0],
-      namedEndpoint: (address: string) => {
-        for (const slice of sliceInformer.cache.byIndex(byEndpointAddress, address)) {
-          const hostname = endpointsIn(slice).find((endpoint) => endpoint.addresses.includes(address))?.hostname
-          const service = slice.metadata.labels?.[serviceNameLabel]
-          if (hostname !== undefined && service !== undefined) return { hostname, service, namespace: slice.metadata.namespace ?? '' }
-        }
-        return undefined
-      },
-    }
-    const self = this.#options.nodeName
-    return () => {
-      const now = suspension(membership.members(), self)
-      return { ...rest, trusted: (endpoints) => trusted(endpoints, now, self) }
-    }
-  }
-
-  /** Counts the changes of whatever the zone is answered from. */
-  #zoneVersion(): () => number {
-    const { informers, membership } = this.#deps
-    let version = 0
-    const changed = (): void => void version++
-    this.#endings.push(informers.of(services).onChange(changed), informers.of(endpointSlices).onChange(changed), informers.of(namespaces).onChange(changed), membership.onChange(changed))
-    return () => version
-  }
-
-  /** What keeps Pods from each other, as far as this machine can tell; for `shoal doctor`. */
-  async examine(): Promise<DoctorReport['findings']> {
+  /** What keeps Pods from each other, as far as this machine can tell; for `shoal doctor`. It tries the ways to the Nodes that `isExamined` chooses. */
+  async examine(isExamined: (node: string) => boolean = () => true): Promise<DoctorReport['findings']> {
     const { nodeName } = this.#options
     if (!this.#ready) return [{ level: 'broken', text: `the Pod network of ${nodeName} is not up: its daemon's log says why` }]
     const { informers } = this.#deps
-    const ways = waysFrom(nodeName, informers.of(nodes).cache.list(), slicesByService(informers)('default/kubernetes'))
+    const ways = waysFrom(nodeName, informers.of(nodes).cache.list(), slicesByService(informers)('default/kubernetes')).filter(({ node }) => isExamined(node))
     const closed = await Promise.all(ways.map(async (way) => (await isTaken(way) ? [] : [way])))
     return findings(nodeName, closed.flat(), this.#driver?.obstacles() ?? [], this.#backend.carrier)
   }

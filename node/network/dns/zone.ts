@@ -65,7 +65,8 @@ function endpointsOfFamily(view: ZoneView, service: Service, family: Family): re
   return view.trusted(all)
 }
 
-const isHeadless = (service: Service): boolean => service.spec?.clusterIP === 'None'
+/** Whether the name of the Service stands for its endpoints. */
+export const isHeadless = (service: Service): boolean => service.spec?.clusterIP === 'None'
 const clusterAddresses = ({ spec }: Service): readonly string[] => (spec?.clusterIPs ?? [spec?.clusterIP ?? '']).filter((address) => address !== '')
 
 function serviceRecords(view: ZoneView, service: Service, name: string, type: string, base: string): ZoneAnswer {

@@ -21,7 +21,11 @@ export const backendKey = ({ address, port }: Backend): string => `${address}:${
 
 /** The backends of one table, over time. */
 export class Endpoints {
-  readonly #targets: readonly Target[]
+  /** By the key of their Service. */
+  readonly #targets: ReadonlyMap<string, readonly Target[]>
+  /** How many Services have each backend, by its `backendKey`. */
+  readonly #uses = new Map<string, number>()
+  readonly #inService = new Set<string>()
   readonly #newer = new Map<string, ReadonlyMap<string, readonly Backend[]>>()
 
   constructor({ routes, gateways, streams = [] }: Pick<RouteTable, 'routes' | 'gateways' | 'streams'>) {
@@ -30,12 +34,21 @@ export class Endpoints {
     const ofPolicies = routes.flatMap(({ policy }) => [policy?.canary?.target, policy?.external?.target])
     const ofStreams = streams.flatMap((stream) => stream.shares.map(({ target }) => target))
     const others = [...ofPolicies, ...ofStreams].filter((target) => target !== undefined)
-    this.#targets = [...routes, ...others, ...shares.flatMap(({ target, mirrors = [] }) => [...(target === undefined ? [] : [target]), ...mirrors.map((mirror) => mirror.target)])]
+    const ofShares = shares.flatMap(({ target, mirrors = [] }) => [...(target === undefined ? [] : [target]), ...mirrors.map((mirror) => mirror.target)])
+    const targets: readonly Target[] = [...routes, ...others, ...ofShares]
+    this.#targets = Map.groupBy(targets, ({ service }) => service)
+    for (const service of this.#targets.keys()) for (const key of this.#keysOf(service)) this.#use(key, 1)
   }
 
-  /** Takes in what has changed since the table was made. */
+  /** Takes in what has changed since the table was made, at the cost of those Services. */
   change(news: EndpointNews): void {
-    for (const [service, ports] of news) this.#newer.set(service, ports)
+    for (const [service, ports] of news) {
+      const before = this.#keysOf(service)
+      this.#newer.set(service, ports)
+      const after = this.#keysOf(service)
+      for (const key of after.difference(before)) this.#use(key, 1)
+      for (const key of before.difference(after)) this.#use(key, -1)
+    }
   }
 
   /** The target and its copies with their backends of now. */
@@ -45,11 +58,24 @@ export class Endpoints {
     return backends === target.backends ? target : { ...target, backends }
   }
 
-  /** All backends of now, by their `backendKey`. */
+  /** All backends, by their `backendKey`. The set follows later changes. */
   inService(): ReadonlySet<string> {
-    const keys = new Set<string>()
-    for (const target of this.#targets) for (const backend of this.#backendsOf(target)) keys.add(backendKey(backend))
-    return keys
+    return this.#inService
+  }
+
+  #keysOf(service: string): ReadonlySet<string> {
+    return new Set(this.#targets.get(service)?.flatMap((target) => this.#backendsOf(target).map(backendKey)))
+  }
+
+  #use(key: string, more: number): void {
+    const uses = (this.#uses.get(key) ?? 0) + more
+    if (uses > 0) {
+      this.#uses.set(key, uses)
+      this.#inService.add(key)
+    } else {
+      this.#uses.delete(key)
+      this.#inService.delete(key)
+    }
   }
 
   #backendsOf({ service, portName, backends }: Target): readonly Backend[] {

@@ -9,12 +9,10 @@ import type { Logger } from '../../base/logger.ts'
 import type { MembershipView } from '../../base/views.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
 import { GatewayObjects } from '../../client/gateway-objects.ts'
-import type { Informer } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
 import { Lookups } from '../../client/lookups.ts'
-import { type Change, keyOf } from '../../client/object-cache.ts'
-import { endpointSlices, gatewayClasses, gateways, ingressClasses, ingresses, nodes, secrets, services } from '../../client/resource-types.ts'
-import { slicesByService } from '../../client/slices-by-service.ts'
+import { type Change, keyOf, splitKey } from '../../client/object-cache.ts'
+import { endpointSlices, gatewayClasses, gateways, ingressClasses, ingresses, secrets, services } from '../../client/resource-types.ts'
 import { acmeServing } from '../../objects/acme/serving.ts'
 import { ranked } from '../../objects/services/announcer.ts'
 import { ownGateways } from '../../objects/gateway/listeners.ts'
@@ -25,11 +23,13 @@ import { hostClaims, ownCertificates } from '../../objects/hosts/all-claims.ts'
 import type { HostClaims } from '../../objects/hosts/claims.ts'
 import { serviceKeys } from '../../objects/services/endpoints.ts'
 import { isOwnIngress, wantsTheSame } from '../../objects/services/ingress-class.ts'
-import { internalAddress, nodesByAddress, zoneOf } from '../../objects/node-address.ts'
+import { dnsSubdomain } from '../../objects/names.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { youngRoom } from '../../platform/tuning/young-room.ts'
 import { ingressesTold, ingressRetryMs } from '../limits.ts'
-import type { ServingInput } from '../proxy/model.ts'
+import { movedServices, type ServingInput } from '../proxy/model.ts'
+import { Surroundings } from '../proxy/surroundings.ts'
+import { type Narrowing, Selection } from '../selection.ts'
 import { endpointNews } from './endpoints.ts'
 import { gatewayParts } from './gateway-model.ts'
 import { routeTable } from './model.ts'
@@ -47,8 +47,14 @@ export interface IngressDeps {
   readonly nodePorts?: PortRange
 }
 
-/** Every peer keeps these decoded. Helm's releases are most of the bytes of all Secrets in many clusters, and hold no certificate. */
-const secretsOf = (informers: Informers): Informer<Secret> => informers.of(secrets, 'type!=helm.sh/release.v1')
+/** For watches of whole namespaces. Helm's releases are most of the bytes of all Secrets in many clusters, and hold no certificate. */
+const notOfHelm = 'type!=helm.sh/release.v1'
+
+/** The watch of one Secret; none if somebody wrote what cannot be the name of one, since the API would refuse it. */
+function watchOf(key: string): readonly Narrowing[] {
+  const { namespace = '', name } = splitKey(key)
+  return [namespace, name].every((text) => dnsSubdomain(text).length === 0) ? [{ namespace, fieldSelector: `metadata.name=${name}` }] : []
+}
 
 const usualPorts: IngressPorts = { http: 80, https: 443 }
 
@@ -65,9 +71,14 @@ export class Ingress {
   #shown: readonly ServedCertificate[] | undefined
   /** Who has which host; undefined after a change of what claims any. */
   #claims: HostClaims | undefined
-  /** What the last table asked for. It has the endpoints of no other Services. */
+  /** What the last table asked for. */
   readonly #services: Lookups<Service>
   readonly #secrets: Lookups<Secret>
+  /** Only those that tables ask for are followed. */
+  readonly #namedSecrets: Selection<Secret>
+  readonly #surroundings: Surroundings
+  /** The Services of the table that the thread has, and how things stood when it was last told of their backends. */
+  #served: { readonly keys: ReadonlySet<string>; readonly serving: ServingInput } | undefined
   #isTableDue = false
   /** Services whose backends may be others than the thread knows. */
   readonly #moved = new Set<string>()
@@ -88,26 +99,24 @@ export class Ingress {
     this.#gatewayObjects = new GatewayObjects(deps.informers)
     this.#gathering = new Gathering(deps.clock, () => own.size + this.#gatewayObjects.routeCount, () => this.#tableIsDue())
     this.#services = new Lookups(deps.informers.of(services).cache)
-    this.#secrets = new Lookups(secretsOf(deps.informers).cache)
+    const secretChanged = ({ object }: Change<Secret>): void => {
+      if (this.#secrets.concern(keyOf(object))) this.#claimsChanged()
+    }
+    this.#namedSecrets = new Selection({ ...deps, changed: secretChanged }, secrets, notOfHelm)
+    this.#secrets = new Lookups(this.#namedSecrets)
+    this.#surroundings = new Surroundings(deps, self)
   }
 
   /** Starts to follow changes; the proxy has its index of slices by Service before. */
   async start(): Promise<void> {
-    const { informers, membership } = this.#deps
-    const claimsChanged = (): void => {
-      this.#claims = undefined
-      this.#gathering.changed()
-    }
+    const { informers } = this.#deps
+    const claimsChanged = (): void => this.#claimsChanged()
     const wishChanged = ({ kind, object, previous }: Change<IngressObject>): void => {
       if (kind !== 'updated' || !wantsTheSame(previous, object)) claimsChanged()
     }
-    const allMoved = (): void => this.#endpointsChanged(this.#services.keys())
     this.#endings.push(
       this.#gathering.cancel,
-      membership.onChange(allMoved),
-      informers.of(nodes).onChange(({ kind, object, previous }) => {
-        if (kind !== 'updated' || internalAddress(previous) !== internalAddress(object) || zoneOf(previous) !== zoneOf(object)) allMoved()
-      }),
+      this.#surroundings.follow(() => this.#tellSoon()),
       informers.of(services).onChange(({ object }) => {
         if (this.#services.concern(keyOf(object))) this.#gathering.changed()
       }),
@@ -115,9 +124,6 @@ export class Ingress {
       informers.of(ingresses).onChange(wishChanged),
       informers.of(ingressClasses).onChange(claimsChanged),
       this.#gatewayObjects.follow({ changed: claimsChanged }),
-      secretsOf(informers).onChange(({ object }) => {
-        if (this.#secrets.concern(keyOf(object))) claimsChanged()
-      }),
     )
     await informers.whenSynced()
     this.#tableIsDue()
@@ -127,8 +133,14 @@ export class Ingress {
     this.#stopped = true
     this.#retry?.cancel()
     for (const end of this.#endings.splice(0)) end()
+    await this.#namedSecrets.stop()
     await this.#worker?.terminate()
     this.#worker = undefined
+  }
+
+  #claimsChanged(): void {
+    this.#claims = undefined
+    this.#gathering.changed()
   }
 
   #tableIsDue(): void {
@@ -138,7 +150,7 @@ export class Ingress {
 
   /** Endpoints never wait for a table: requests would go to Pods that have ended. */
   #endpointsChanged(keys: Iterable<string>): void {
-    for (const key of keys) if (this.#services.concern(key)) this.#moved.add(key)
+    for (const key of keys) if (this.#served?.keys.has(key) === true) this.#moved.add(key)
     if (this.#moved.size > 0) this.#tellSoon()
   }
 
@@ -149,11 +161,34 @@ export class Ingress {
     queueMicrotask(() => {
       this.#isTelling = false
       if (this.#stopped) return
-      if (this.#isTableDue) this.#send(this.#table())
-      else this.#tell({ kind: 'endpoints', news: endpointNews(this.#moved, this.#services.get, this.#serving()) })
+      const hasTable = this.#isTableDue && this.#tellTable()
+      if (!hasTable) this.#tellEndpoints()
       this.#isTableDue = false
       this.#moved.clear()
     })
+  }
+
+  /** False if it names Secrets that are not known yet: hosts would be without their certificates, so it is made again when they are. */
+  #tellTable(): boolean {
+    const table = this.#table()
+    const listed = this.#namedSecrets.need([...this.#secrets.keys()].flatMap(watchOf))
+    if (listed !== undefined) {
+      void listed.then(() => this.#tableIsDue())
+      return false
+    }
+    this.#served = { keys: new Set(this.#services.keys()), serving: this.#surroundings.now() }
+    this.#send(table)
+    return true
+  }
+
+  #tellEndpoints(): void {
+    if (this.#served === undefined) return
+    const { keys, serving: before } = this.#served
+    const serving = this.#surroundings.now()
+    const moved = this.#moved.union(new Set(movedServices(keys, before, serving)))
+    this.#served = { keys, serving }
+    const { cache } = this.#deps.informers.of(services)
+    if (moved.size > 0) this.#tell({ kind: 'endpoints', news: endpointNews(moved, (key) => cache.get(key), serving) })
   }
 
   #tell(order: IngressOrder): void {
@@ -235,7 +270,7 @@ export class Ingress {
   #tellBroken({ ingress, secret, hosts, isGateway = false }: CertificateOrigin, reason: string): void {
     const { informers, membership, events, logger } = this.#deps
     // It is found again whenever a certificate changes, and told once a version of the Secret.
-    const version = secretsOf(informers).cache.get(isGateway ? secret : `${ingress.slice(0, ingress.indexOf('/'))}/${secret}`)?.metadata.resourceVersion ?? ''
+    const version = this.#namedSecrets.get(isGateway ? secret : `${ingress.slice(0, ingress.indexOf('/'))}/${secret}`)?.metadata.resourceVersion ?? ''
     if (this.#broken.get(`${ingress} ${secret}`) === version) return
     this.#broken.set(`${ingress} ${secret}`, version)
     logger.warn('a certificate of an Ingress cannot be used', { ingress, secret, hosts, reason })
@@ -246,17 +281,11 @@ export class Ingress {
     events.event(about, 'Warning', 'CertificateBroken', `The certificate and key of the Secret ${secret} cannot be used (${reason}): its hosts have no certificate. Make it anew with kubectl create secret tls.`)
   }
 
-  #serving(): ServingInput {
-    const { informers, membership } = this.#deps
-    const { cache } = informers.of(nodes)
-    return { slicesOf: slicesByService(informers), members: membership.members(), self: this.#self, zone: zoneOf(cache.get(this.#self)), nodeByAddress: nodesByAddress(cache.list()) }
-  }
-
   #table(): RouteTable {
     const { informers } = this.#deps
     this.#services.forget()
     if (this.#claims === undefined) this.#secrets.forget()
-    const world = { ...this.#serving(), service: this.#services.get, secret: this.#secrets.get } as const
+    const world = { ...this.#surroundings.now(), service: this.#services.get, secret: this.#secrets.get } as const
     const wanted = {
       nodePorts: this.#deps.nodePorts,
       ingresses: informers.of(ingresses).cache.list(),

@@ -1,7 +1,10 @@
 // The reverse proxy of Ingress and Gateways, put together: the doors take requests and connections in, the table says whose they are,
 // the gate applies the annotations of a route that has some, and the relay has a Service answer.
 import type { Socket } from 'node:net'
+import { Gathering } from '../../base/gathering.ts'
 import { challengeAnswer } from '../../objects/acme/challenges.ts'
+import { systemClock } from '../../platform/clock.ts'
+import { ingressPromptBackends } from '../limits.ts'
 import { isAddressAllowed } from './annotated/access.ts'
 import { Gate } from './annotated/gate.ts'
 import { httpsRedirect } from './annotated/rewriting.ts'
@@ -29,21 +32,24 @@ export class IngressServer {
   readonly #gate: Gate
   readonly #doors: Doors
   readonly #datagrams: Datagrams
+  /** Closes what is open to backends that have gone. No request goes there meanwhile. */
+  readonly #closing: Gathering
   #acme: Pick<TableNews, 'challenges' | 'secured'> = {}
   #index: WayIndex = indexWays({ routes: [] })
   #endpoints = new Endpoints({ routes: [] })
-  /** All backends of the table, as `address:port`. */
-  #inService: ReadonlySet<string> = new Set()
   #usualPorts: ReadonlySet<number> = new Set()
 
   /** `broken` is told of a certificate that cannot be shown, `closed` of a port of a Gateway that cannot be had. */
   constructor(broken: (certificate: CertificateOrigin, reason: string) => void, times = ingressTimes, closed: (port: number, reason: string) => void = () => undefined) {
     this.#times = times
     this.#upstreams = new Upstreams(times)
+    const inService = (): ReadonlySet<string> => this.#endpoints.inService()
+    const manyBackends = (): number => (inService().size > ingressPromptBackends ? inService().size : 0)
+    this.#closing = new Gathering(systemClock(), manyBackends, () => this.#upstreams.keepOnly(inService()))
     const ask: Ask = (sent, backend, manner, asker) => this.#upstreams.ask(sent, backend, manner, asker)
     this.#relay = new Relay({
       ask,
-      isInService: (backend) => this.#inService.has(backendKey(backend)),
+      isInService: (backend) => inService().has(backendKey(backend)),
       successorOf: (exchange, target) => this.#successorOf(exchange, target),
     })
     this.#gate = new Gate({
@@ -73,6 +79,7 @@ export class IngressServer {
   }
 
   async stop(): Promise<void> {
+    this.#closing.cancel()
     this.#upstreams.stop()
     this.#datagrams.use([])
     await Promise.all([this.#doors.stop(), this.#gate.stop()])
@@ -95,8 +102,7 @@ export class IngressServer {
   }
 
   #letOthersGo(): void {
-    this.#inService = this.#endpoints.inService()
-    this.#upstreams.keepOnly(this.#inService)
+    this.#closing.changed()
     this.#datagrams.review()
   }
 

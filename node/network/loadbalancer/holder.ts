@@ -1,27 +1,22 @@
 // Puts the load balancer addresses that this peer answers for on its outside interface, takes the others away, and makes the
-// kernel tell the network (announcing.ts). The ranking decides; this follows Services, endpoints, Nodes and members in the
-// peer's own copy.
+// kernel tell the network (announcing.ts). The ranking decides; wanted.ts follows what it goes by.
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Gauge, Metrics } from '../../base/metrics.ts'
 import type { MembershipView } from '../../base/views.ts'
 import type { Informers } from '../../client/informers.ts'
-import { addressPools, endpointSlices, nodes, services } from '../../client/resource-types.ts'
-import { slicesByService } from '../../client/slices-by-service.ts'
+import { addressPools } from '../../client/resource-types.ts'
 import { addressNumber, addressRange, contains } from '../../objects/address-ranges.ts'
 import { type Family, familyOf } from '../../objects/services/ip-families.ts'
-import { guestsIn } from '../../objects/guest-nodes.ts'
-import { nodesByAddress, strangersTo } from '../../objects/node-address.ts'
-import { isShutDown } from '../../objects/pods/shutdown.ts'
 import { interfacesNow } from '../../platform/kernel/interfaces.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { ip } from '../iproute.ts'
 import { announceEveryMs, retryDelayMs } from '../limits.ts'
 import { balancerAddresses } from '../metrics.ts'
 import { announce } from './announcing.ts'
-import { heldAddresses } from './ranking.ts'
 import { Reminders } from './reminders.ts'
+import { WantedAddresses } from './wanted.ts'
 
 export interface HolderDeps {
   readonly informers: Informers
@@ -50,6 +45,7 @@ export class AddressHolder {
   readonly #deps: HolderDeps
   readonly #options: HolderOptions
   readonly #gauge: Gauge<never>
+  readonly #wanted: WantedAddresses
   readonly #endings: (() => void)[] = []
   readonly #syncing: CoalescedRun
   /** What is on the interface, as it was last looked at; undefined before. */
@@ -64,6 +60,7 @@ export class AddressHolder {
   constructor(deps: HolderDeps, options: HolderOptions) {
     this.#deps = deps
     this.#options = options
+    this.#wanted = new WantedAddresses(deps, options.self)
     this.#gauge = deps.metrics.gauge(balancerAddresses)
     this.#syncing = new CoalescedRun({
       clock: deps.clock,
@@ -80,7 +77,7 @@ export class AddressHolder {
   /** Starts to follow changes. */
   async start(): Promise<void> {
     const { informers, membership } = this.#deps
-    const followed = [informers.of(services), informers.of(endpointSlices), informers.of(addressPools)]
+    const pools = informers.of(addressPools)
     // Without the pools it could not tell which addresses its former life has left on the interface.
     await informers.whenSynced()
     if (this.#stopped) return
@@ -89,14 +86,11 @@ export class AddressHolder {
       this.#syncing.changed()
     }
     this.#endings.push(
-      ...followed.map((informer) => informer.onChange(changed)),
-      informers.of(nodes).onChange(({ previous, object }) => {
-        if (previous !== undefined && isShutDown(previous) !== isShutDown(object)) changed()
-      }),
+      pools.onChange(changed),
+      this.#wanted.follow(changed),
       membership.onChange(() => {
         // Somebody who comes back may have told the network that it is the one.
         this.#announce = true
-        changed()
       }),
     )
     this.#syncing.changed()
@@ -127,7 +121,7 @@ export class AddressHolder {
 
   async #sync(): Promise<void> {
     const { outside } = this.#options
-    const wanted = new Set(this.#wanted())
+    const wanted = new Set(this.#wanted.now().filter((address) => this.#options.families.includes(familyOf(address))))
     // Others may take addresses away: systemd-networkd does, whenever it starts.
     const held = this.#held === undefined || (this.#announce && this.#held.size > 0) ? new Set(await this.#present()) : this.#held
     this.#held = held
@@ -156,21 +150,6 @@ export class AddressHolder {
     const refusal = await announce(outside, families, addresses)
     if (refusal !== undefined && refusal !== this.#refusal) this.#deps.logger.info('the interface does not announce load balancer addresses by itself; those of IPv4 are announced by questions', { outside, reason: refusal })
     this.#refusal = refusal
-  }
-
-  #wanted(): readonly string[] {
-    const { informers, membership } = this.#deps
-    const known = informers.of(nodes).cache.list()
-    return heldAddresses({
-      services: informers.of(services).cache.list(),
-      slicesOf: slicesByService(informers),
-      members: membership.members(),
-      self: this.#options.self,
-      nodeByAddress: nodesByAddress(known),
-      guests: guestsIn(known),
-      shuttingDown: new Set(known.filter(isShutDown).map(({ metadata }) => metadata.name ?? '')),
-      strangersTo: (address) => strangersTo(address, known),
-    }).filter((address) => this.#options.families.includes(familyOf(address)))
   }
 
   /** Addresses of the interface that stand alone. Of one that is up Node knows them; a program every few seconds is dear. */

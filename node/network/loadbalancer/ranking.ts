@@ -25,26 +25,43 @@ export interface RankingInput {
   readonly strangersTo?: (address: string) => readonly string[]
 }
 
+/** Lists of members and of strangers are never changed, and in a large cluster they are long. */
+const knownAlive = new WeakMap<readonly MemberView[], ReadonlySet<string>>()
+const knownStrangers = new WeakMap<readonly string[], ReadonlySet<string>>()
+
+function once<List extends object>(known: WeakMap<List, ReadonlySet<string>>, list: List, names: () => Iterable<string>): ReadonlySet<string> {
+  const found = known.get(list) ?? new Set(names())
+  known.set(list, found)
+  return found
+}
+
+/** Who may answer for an address of the Service. All Nodes are only gone through if none of them that may has an endpoint. */
+function candidatesFor(service: Service, ip: string, input: RankingInput): readonly string[] {
+  const { members, self, guests, nodeByAddress } = input
+  const alive = once(knownAlive, members, () => members.filter(({ state }) => state === 'alive').map(({ name }) => name))
+  const strangerNames = input.strangersTo?.(ip) ?? []
+  const strangers = once(knownStrangers, strangerNames, () => strangerNames)
+  const isAble = (name: string): boolean => (name === self || alive.has(name)) && !guests.has(name) && !strangers.has(name)
+  const key = `${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`
+  const serving = servingNodes(ip, input.slicesOf(key), nodeByAddress, guests).filter(isAble)
+  if (serving.length > 0) return serving
+  // Somebody still leads to the endpoints of guests, or tells clients that there is none, by refusing.
+  const able = [...nodeByAddress.values()].filter(isAble)
+  // With the policy Local only the machine of an endpoint that is ending still leads to it.
+  const staying = service.spec?.externalTrafficPolicy === 'Local' ? [] : able.filter((name) => input.shuttingDown?.has(name) !== true)
+  return staying.length > 0 ? staying : able
+}
+
 /** The addresses that this node answers for now, sorted. */
 export function heldAddresses(input: RankingInput): readonly string[] {
-  const alive = new Set(input.members.filter((member) => member.state === 'alive').map((member) => member.name)).add(input.self)
-  const liveNodes = [...input.nodeByAddress.values()].filter((name) => alive.has(name))
   const held = new Set<string>()
   for (const service of input.services) {
     if (!isOwnBalancer(service.spec?.type, service.spec?.loadBalancerClass)) continue
-    const key = `${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`
     for (const { ip } of service.status?.loadBalancer?.ingress ?? []) {
       // As the proxy reads it: `ip` would take 010.0.0.1 for 8.0.0.1.
       const address = plainAddress(ip ?? '')
       if (ip === undefined || address === undefined) continue
-      const unable = new Set([...input.guests, ...input.strangersTo?.(ip) ?? []])
-      const serving = servingNodes(ip, input.slicesOf(key), input.nodeByAddress, unable).filter((name) => alive.has(name))
-      // Nobody who may answer has an endpoint: somebody still leads to those of guests, or tells clients that there is none, by refusing.
-      const able = liveNodes.filter((name) => !unable.has(name))
-      // With the policy Local only the machine of an endpoint that is ending still leads to it.
-      const staying = service.spec?.externalTrafficPolicy === 'Local' ? [] : able.filter((name) => input.shuttingDown?.has(name) !== true)
-      const candidates = [serving, staying, able].find((names) => names.length > 0) ?? []
-      if (announcerOf(service, ip, candidates) === input.self) held.add(address)
+      if (announcerOf(service, ip, candidatesFor(service, ip, input)) === input.self) held.add(address)
     }
   }
   return [...held].sort()

@@ -78,11 +78,18 @@ export interface Suspension {
   readonly odd: boolean
 }
 
+/** A list of members is never changed, and in a large cluster it is long. */
+const suspensions = new WeakMap<readonly MemberView[], { readonly self: string; readonly out: Suspension }>()
+
 /** What the members' states take away, as seen from the node `self`. */
 export function suspension(members: readonly MemberView[], self: string): Suspension {
+  const known = suspensions.get(members)
+  if (known?.self === self) return known.out
   const others = members.filter((member) => member.name !== self)
-  const out = others.filter((member) => member.state !== 'alive')
-  return { nodes: new Set(out.map((member) => member.name)), odd: out.length * 2 > others.length && others.length > 1 }
+  const away = others.filter((member) => member.state !== 'alive')
+  const out = { nodes: new Set(away.map((member) => member.name)), odd: away.length * 2 > others.length && others.length > 1 }
+  suspensions.set(members, { self, out })
+  return out
 }
 
 /** What is left of some endpoints: those of trusted nodes, or all of them where nothing (or, for the odd one, nothing local) would be. */
@@ -171,6 +178,21 @@ export function servingBackends(service: Service, port: ServicePort, input: Serv
   return choose(candidates(port, family, input.slicesOf(key), input.nodeByAddress), suspension(input.members, input.self), input)
 }
 
+/**
+ * Those of the Services that may have other backends since their surroundings have changed: mostly those with an endpoint on a peer
+ * that is suspected now, or is no more. `keys` is not gone through if nothing has changed.
+ */
+export function movedServices(keys: Iterable<string>, before: ServingInput, after: ServingInput): readonly string[] {
+  const wasOut = suspension(before.members, before.self)
+  const isOut = suspension(after.members, after.self)
+  if (before.self !== after.self || before.zone !== after.zone || wasOut.odd !== isOut.odd) return [...keys]
+  const changed = wasOut === isOut ? new Set<string>() : wasOut.nodes.symmetricDifference(isOut.nodes)
+  if (changed.size === 0 && before.nodeByAddress === after.nodeByAddress) return []
+  // One that names no node is found by its address, whose node may be another now.
+  const isConcerned = ({ nodeName }: Endpoint): boolean => nodeName === undefined || changed.has(nodeName)
+  return [...keys].filter((key) => after.slicesOf(key).some((slice) => endpointsIn(slice).some(isConcerned)))
+}
+
 /** Networks of the family that lie in no other of them, since nft takes no overlapping ones; undefined when everybody may come. */
 function sourcesOf(service: Service, family: Family): readonly string[] | undefined {
   const texts = sourceRangesOf(service)
@@ -242,26 +264,67 @@ export interface TouchedService {
   readonly service: Service | undefined
 }
 
-/** The model over time: the rules of a Service that was not touched are the same objects as before. */
-export class ProxyModel {
-  /** Rules by Service, in the order of the Services. */
-  #known = new Map<string, readonly Rule[]>()
-  /** What else rules depend on: who is suspected, the addresses of Nodes, and who has which port of this machine. */
-  #world = ''
+/** The rules that a Service, or the host ports, had and have. */
+export interface OwnerChange {
+  /** The key of the Service; empty for the host ports. */
+  readonly owner: string
+  readonly gone: readonly Rule[]
+  readonly come: readonly Rule[]
+}
 
-  /** Every rule that should be in force now. `touched` names every Service that is another than at the last call, or has other EndpointSlices. */
-  next(input: ProxyInput, touched: readonly TouchedService[]): readonly Rule[] {
+/** No Service has this key. */
+const hostPortsOwner = ''
+
+/** The Services that have got or lost a port of this machine. */
+function newPortOwners(before: ProxyInput['peerPorts'], after: ProxyInput['peerPorts']): readonly string[] {
+  const notIn = (ports: typeof before, others: typeof before): readonly string[] =>
+    [...ports ?? []].flatMap(([port, owner]) => (others?.get(port) === owner ? [] : [owner]))
+  return before === after ? [] : [...notIn(before, after), ...notIn(after, before)]
+}
+
+/** The model over time. It is all rules that should be in force; those of a Service that nothing has touched stay the same objects. */
+export class ProxyModel implements Iterable<Rule> {
+  /** In the order in which the Services came. */
+  readonly #known = new Map<string, { readonly service: Service; readonly rules: readonly Rule[] }>()
+  #hostPorts: readonly Rule[] = []
+  #before: ProxyInput | undefined
+
+  /**
+   * Answers what has changed. `touched` names every Service that is another than at the last call, or has other EndpointSlices;
+   * `input.services` is read by the first call only.
+   */
+  update(input: ProxyInput, touched: readonly TouchedService[]): readonly OwnerChange[] {
     const out = suspension(input.members, input.self)
-    const world = JSON.stringify([input.self, input.zone, [...out.nodes].sort(), out.odd, [...input.nodeByAddress], [...input.peerPorts ?? []]])
-    if (world === this.#world) {
-      for (const { key, service } of touched) {
-        if (service === undefined) this.#known.delete(key)
-        else this.#known.set(key, serviceRules(service, input, out))
-      }
-    } else {
-      this.#world = world
-      this.#known = new Map(input.services.map((service) => [`${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`, serviceRules(service, input, out)]))
-    }
-    return [...[...this.#known.values()].flat(), ...hostPortRules(input)]
+    const due = this.#untouchedButDue(input)
+    for (const { key, service } of touched) due.set(key, service)
+    this.#before = input
+    const changes = [...due].map(([owner, service]): OwnerChange => {
+      const gone = this.#known.get(owner)?.rules ?? []
+      const come = service === undefined ? [] : serviceRules(service, input, out)
+      if (service === undefined) this.#known.delete(owner)
+      else this.#known.set(owner, { service, rules: come })
+      return { owner, gone, come }
+    })
+    const gone = this.#hostPorts
+    this.#hostPorts = hostPortRules(input)
+    return [...changes, { owner: hostPortsOwner, gone, come: this.#hostPorts }]
+  }
+
+  /** The same, for a caller who wants all rules. */
+  next(input: ProxyInput, touched: readonly TouchedService[]): readonly Rule[] {
+    this.update(input, touched)
+    return [...this]
+  }
+
+  *[Symbol.iterator](): Iterator<Rule> {
+    for (const { rules } of this.#known.values()) yield* rules
+    yield* this.#hostPorts
+  }
+
+  #untouchedButDue(input: ProxyInput): Map<string, Service | undefined> {
+    const before = this.#before
+    if (before === undefined) return new Map(input.services.map((service) => [`${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`, service]))
+    const keys = [...movedServices(this.#known.keys(), before, input), ...newPortOwners(before.peerPorts, input.peerPorts)]
+    return new Map(keys.map((key) => [key, this.#known.get(key)?.service]))
   }
 }

@@ -9,7 +9,7 @@ import { changesPerSession, commandTimeoutMs, lineTransactionMaxChars } from '..
 import { Firewall, listChains, type Obstacle } from '../firewall/firewall.ts'
 import { nftRefused, transact } from '../nft.ts'
 import { routeBridged } from '../overlay/bridged.ts'
-import { Frontends } from './frontends.ts'
+import { Frontends, type RulesChange } from './frontends.ts'
 import type { Rule } from './model.ts'
 import { chainsOf, change, type Elements, elementsOf, type RulesContext, tableOf, wholeTable } from './rules.ts'
 
@@ -49,14 +49,15 @@ export class NftDriver {
   }
 
   /**
-   * Resolves when exactly these rules are in force, and packets from `fenced` addresses taken by nobody; `own` are those of this machine's Pods. Only rules that are other
-   * objects than before are looked at: of ten thousand Services one has changed, and its endpoints should be out in milliseconds.
+   * Resolves when exactly these rules are in force, and packets from `fenced` addresses taken by nobody; `own` are those of this machine's Pods.
+   * `news` says how the rules differ from those of the last call, and then only that is looked at: of ten thousand Services one has
+   * changed, and its endpoints should be out in milliseconds.
    */
-  async apply(rules: readonly Rule[], fenced: readonly string[] = [], own: readonly string[] = []): Promise<void> {
+  async apply(rules: Iterable<Rule>, fenced: readonly string[] = [], own: readonly string[] = [], news?: RulesChange): Promise<void> {
     const known = this.#isGone ? undefined : this.#inForce
     this.#isGone = false
     if (known !== undefined) {
-      const { gone, come } = known.frontends.replace(rules)
+      const { gone, come } = known.frontends.replace(rules, news)
       const changes = this.#contexts.map(({ family }) => {
         const after = elementsOf(come, fenced, family, own)
         return { family, after, script: change(elementsOf(gone, known.fenced, family, known.own), after, this.#chains[family], family) }
@@ -74,9 +75,10 @@ export class NftDriver {
     }
     this.#inForce = undefined
     const seesBridged = await this.#routeBridged()
-    const tables = this.#contexts.map((context) => ({ context: { ...context, seesBridged }, all: elementsOf(rules, fenced, context.family, own) }))
+    const whole = [...rules]
+    const tables = this.#contexts.map((context) => ({ context: { ...context, seesBridged }, all: elementsOf(whole, fenced, context.family, own) }))
     await transact(tables.map(({ context, all }) => wholeTable(context, all)).join('\n'))
-    this.#inForce = { frontends: new Frontends(rules), fenced, own }
+    this.#inForce = { frontends: new Frontends(whole), fenced, own }
     for (const { context, all } of tables) {
       this.#chains[context.family].clear()
       this.#remember(context.family, all)

@@ -1,5 +1,6 @@
 // The proxy of one peer: watches Services, endpoints, Nodes and members, and keeps the rules equal to the model. Changes that
-// come while a transaction runs are taken together in the next one. It reads this peer's own copy, so it goes on alone.
+// come while a transaction runs are taken together in the next one. It reads this peer's own copy, so it goes on alone. A changed
+// endpoint costs its Service only: nothing on that way goes through all Services, Nodes or members.
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -9,7 +10,6 @@ import type { Informer } from '../../client/informer.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import type { Informers } from '../../client/informers.ts'
 import { endpointSlices, nodes, pods, services } from '../../client/resource-types.ts'
-import { slicesByService } from '../../client/slices-by-service.ts'
 import { plainAddress } from '../../objects/address-ranges.ts'
 import { serviceKeys } from '../../objects/services/endpoints.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
@@ -17,17 +17,17 @@ import { fencedPods } from '../../objects/pods/fence.ts'
 import type { Node, Pod, Service } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { familyOf } from '../../objects/services/ip-families.ts'
-import { internalAddress, nodesByAddress, zoneOf } from '../../objects/node-address.ts'
 import { interfacesNow } from '../../platform/kernel/interfaces.ts'
 import { retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
 import { frontends, loadSeconds, programmingSeconds, syncSeconds } from '../metrics.ts'
 import { bridgeName } from '../overlay/cni.ts'
 import type { FlowsDriver } from './flows-driver.ts'
-import { purges, type Reachable, reachable } from './flows-plan.ts'
-import { type HostPortRule, protocolOf, ProxyModel, type Rule } from './model.ts'
+import { type HostPortRule, type OwnerChange, protocolOf, ProxyModel, type ServingInput } from './model.ts'
 import { lendLoopback } from './loopback.ts'
 import type { NftDriver } from './nft-driver.ts'
 import type { PeerPorts } from './peer-ports.ts'
+import { Reach, type Served } from './reach.ts'
+import { Surroundings } from './surroundings.ts'
 
 export interface ProxyDeps {
   readonly informers: Informers
@@ -49,10 +49,9 @@ interface Waiter {
 
 export class Proxy {
   readonly #deps: ProxyDeps
-  readonly #self: string
   readonly #services: Informer<Service>
   readonly #slices: Informer<EndpointSlice>
-  readonly #slicesOf: (key: string) => readonly EndpointSlice[]
+  readonly #surroundings: Surroundings
   readonly #nodes: Informer<Node>
   /** Those of this machine. */
   readonly #pods: Informer<Pod>
@@ -66,10 +65,14 @@ export class Proxy {
   readonly #rules = new ProxyModel()
   /** Services that changed, or whose EndpointSlices did, since the model was made. */
   readonly #touched = new Set<string>()
-  #inForce: readonly Rule[] = []
-  /** Addresses that rules in force lead to; undefined until somebody asks. */
-  #backends: ReadonlySet<string> | undefined
-  #reachable: Reachable | undefined
+  /** By owner, what the model has and the kernel not yet. */
+  readonly #unloaded = new Map<string, Served>()
+  readonly #reach = new Reach()
+  #ruleCount = 0
+  /** Addresses of fenced Pods; undefined after a change. */
+  #fenced: readonly string[] | undefined
+  /** Who has which port of this machine; undefined after a change of anything that may want one. */
+  #portOwners: Promise<ReadonlyMap<string, string>> | undefined
   #dirtySinceMs: number | undefined
   /** False until every kind has its first list: rules from a part of them would take away what is still in force. */
   #synced = false
@@ -77,12 +80,11 @@ export class Proxy {
 
   constructor(deps: ProxyDeps, self: string) {
     this.#deps = deps
-    this.#self = self
     this.#services = deps.informers.of(services)
     this.#slices = deps.informers.of(endpointSlices)
     this.#nodes = deps.informers.of(nodes)
     this.#pods = deps.informers.of(pods, `spec.nodeName=${self}`)
-    this.#slicesOf = slicesByService(deps.informers)
+    this.#surroundings = new Surroundings(deps, self)
     this.#seconds = [deps.metrics.histogram(syncSeconds), deps.metrics.histogram(programmingSeconds)]
     this.#loadSeconds = deps.metrics.histogram(loadSeconds)
     this.#frontends = deps.metrics.gauge(frontends)
@@ -98,30 +100,37 @@ export class Proxy {
     const dirty = (): void => this.#changed()
     // Beside the loading, so that no change of endpoints waits for it.
     const check = (): void => void this.#deps.driver.isIntact().then((isIntact) => isIntact || dirty())
+    const portsChanged = (): void => {
+      this.#portOwners = undefined
+      dirty()
+    }
     const { peerPorts } = this.#deps
     const checking = every(this.#deps.clock, rulesCheckEveryMs, () => {
       check()
       peerPorts?.forgetListeners()
-      if (peerPorts?.isAsked === true) dirty()
+      if (peerPorts?.isAsked === true) portsChanged()
     })
     this.#endings.push(
       () => checking.cancel(),
       this.#services.onChange(({ object }) => {
         this.#touched.add(keyOf(object))
         peerPorts?.note(keyOf(object), this.#services.cache.get(keyOf(object)))
-        dirty()
+        portsChanged()
       }),
       this.#slices.onChange(({ object, previous }) => {
         for (const key of [...serviceKeys(object), ...(previous === undefined ? [] : serviceKeys(previous))]) this.#touched.add(key)
         dirty()
       }),
-      this.#nodes.onChange((change) => {
-        if (change.kind !== 'updated' || !sameJson(placeOf(change.previous), placeOf(change.object))) dirty()
+      this.#nodes.onChange(({ kind, object, previous }) => {
+        const before = previous === undefined ? [] : fencedPods(previous)
+        if (sameJson(before, kind === 'deleted' ? [] : fencedPods(object))) return
+        this.#fenced = undefined
+        dirty()
       }),
       this.#pods.onChange((change) => {
-        if (hostPortsOf(change.object).length + (change.previous === undefined ? 0 : hostPortsOf(change.previous).length) > 0) dirty()
+        if (hostPortsOf(change.object).length + (change.previous === undefined ? 0 : hostPortsOf(change.previous).length) > 0) portsChanged()
       }),
-      this.#deps.membership.onChange(dirty),
+      this.#surroundings.follow(dirty),
     )
     await this.#deps.informers.whenSynced()
     this.#synced = true
@@ -143,16 +152,11 @@ export class Proxy {
    * those of the daemon's last life are in force, and nobody knows where they lead.
    */
   waitEndpointOut(address: string, timeoutMs: number): Promise<boolean> {
-    if (this.#loaded && !this.#leadsTo(address) && this.#dirtySinceMs === undefined) return Promise.resolve(true)
+    if (this.#loaded && !this.#reach.leadsTo(address) && this.#dirtySinceMs === undefined) return Promise.resolve(true)
     return new Promise((resolve) => {
       const waiter: Waiter = { address, resolve, timer: this.#deps.clock.after(timeoutMs, () => this.#answer(waiter, false)) }
       this.#waiters.add(waiter)
     })
-  }
-
-  #leadsTo(address: string): boolean {
-    this.#backends ??= new Set(this.#inForce.flatMap((rule) => rule.backends.map((backend) => backend.address)))
-    return this.#backends.has(address)
   }
 
   #answer(waiter: Waiter, gone: boolean): void {
@@ -170,25 +174,49 @@ export class Proxy {
     const sinceMs = this.#dirtySinceMs ?? this.#deps.clock.bootMs()
     this.#dirtySinceMs = undefined
     const startMs = this.#deps.clock.bootMs()
-    let rules: readonly Rule[]
     try {
-      const { peerPorts } = this.#deps
-      rules = this.#model(peerPorts?.isAsked === true ? await peerPorts.owners(this.#hostPorts()) : undefined)
-      await this.#deps.driver.apply(rules, this.#nodes.cache.list().flatMap(fencedPods).map(({ address }) => address), this.#ownAddresses())
-      lendLoopback(rules, bridgeName)
+      await this.#apply()
     } catch (error) {
       this.#dirtySinceMs = sinceMs
       throw error
     }
-    this.#deps.logger.debug('the rules of the proxy are in force', { tookMs: Math.round(this.#deps.clock.bootMs() - sinceMs) })
-    this.#loaded = true
-    this.#backends = new Set(rules.flatMap((rule) => rule.backends.map((backend) => backend.address)))
     const nowMs = this.#deps.clock.bootMs()
+    this.#deps.logger.debug('the rules of the proxy are in force', { tookMs: Math.round(nowMs - sinceMs) })
     for (const histogram of this.#seconds) histogram.observe({}, (nowMs - sinceMs) / 1000)
     this.#loadSeconds.observe({}, (nowMs - startMs) / 1000)
-    this.#frontends.set({}, rules.length)
-    for (const waiter of this.#waiters) if (!this.#leadsTo(waiter.address)) this.#answer(waiter, true)
-    await this.#forgetFlows(rules)
+    this.#frontends.set({}, this.#ruleCount)
+    const purges = this.#reach.change(this.#unloaded)
+    this.#unloaded.clear()
+    const isFirst = !this.#loaded
+    this.#loaded = true
+    for (const waiter of this.#waiters) if (!this.#reach.leadsTo(waiter.address)) this.#answer(waiter, true)
+    // Connections of the daemon's last life may lead to what is gone by now; the others are not to be disturbed.
+    const { flows } = this.#deps
+    flows.purge(isFirst ? this.#reach.leftOver(await flows.targets()) : purges)
+  }
+
+  async #apply(): Promise<void> {
+    const peerPorts = await this.#peerPorts()
+    const serving = this.#surroundings.now()
+    const changes = this.#update(serving, peerPorts)
+    for (const { owner, come } of changes) this.#unloaded.set(owner, { rules: come, slices: serving.slicesOf(owner) })
+    const news = { gone: changes.flatMap(({ gone }) => gone), come: changes.flatMap(({ come }) => come) }
+    this.#ruleCount += news.come.length - news.gone.length
+    this.#fenced ??= this.#nodes.cache.list().flatMap(fencedPods).map(({ address }) => address)
+    await this.#deps.driver.apply(this.#rules, this.#fenced, this.#ownAddresses(), news)
+    lendLoopback(news.come, bridgeName)
+  }
+
+  async #peerPorts(): Promise<ReadonlyMap<string, string> | undefined> {
+    const { peerPorts } = this.#deps
+    if (peerPorts?.isAsked !== true) return undefined
+    try {
+      this.#portOwners ??= peerPorts.owners(this.#hostPorts())
+      return await this.#portOwners
+    } catch (error) {
+      this.#portOwners = undefined
+      throw error
+    }
   }
 
   /** Of this machine's Pods; an endpoint of a Service is noted in its Pod first. */
@@ -197,37 +225,17 @@ export class Proxy {
       .flatMap((pod) => (pod.status?.podIPs ?? []).flatMap(({ ip }) => plainAddress(ip) ?? []))
   }
 
-  /** Connections of the daemon's last life may lead to what is gone by now. */
-  async #forgetFlows(rules: readonly Rule[]): Promise<void> {
-    const next = reachable(rules, this.#slices.cache.list())
-    const before = this.#reachable ?? { ...next, others: await this.#deps.flows.targets() }
-    this.#deps.flows.purge(purges(before, next))
-    this.#reachable = next
-  }
-
   #hostPorts(): readonly HostPortRule[] {
     return this.#pods.cache.list().flatMap((pod) => hostPortsOf(pod))
   }
 
-  #model(peerPorts: ReadonlyMap<string, string> | undefined): readonly Rule[] {
-    const nodeByAddress = nodesByAddress(this.#nodes.cache.list())
+  #update(serving: ServingInput, peerPorts: ReadonlyMap<string, string> | undefined): readonly OwnerChange[] {
     const touched = [...this.#touched].map((key) => ({ key, service: this.#services.cache.get(key) }))
     this.#touched.clear()
-    return this.#rules.next({
-      services: this.#services.cache.list(),
-      slicesOf: this.#slicesOf,
-      members: this.#deps.membership.members(),
-      self: this.#self,
-      zone: zoneOf(this.#nodes.cache.get(this.#self)),
-      nodeByAddress,
-      hostPorts: this.#hostPorts(),
-      peerPorts,
-    }, touched)
+    // Each Service was touched when this began to follow them.
+    return this.#rules.update({ ...serving, services: [], hostPorts: this.#hostPorts(), peerPorts }, touched)
   }
 }
-
-/** What of a Node rules depend on. */
-const placeOf = (node: Node | undefined): readonly unknown[] => [internalAddress(node), zoneOf(node), node === undefined ? [] : fencedPods(node)]
 
 const everyAddress = { IPv4: 'node', IPv6: 'node6' }
 

@@ -13,6 +13,7 @@ import { createClient } from '../../../node/client/client.ts'
 import { Informers } from '../../../node/client/informers.ts'
 import type { ApiObject, ApiRequest, ApiWatchEvent, Transport } from '../../../node/client/types.ts'
 import { FlowsDriver } from '../../../node/network/proxy/flows-driver.ts'
+import type { RulesChange } from '../../../node/network/proxy/frontends.ts'
 import type { Rule } from '../../../node/network/proxy/model.ts'
 import { NftDriver } from '../../../node/network/proxy/nft-driver.ts'
 import { Proxy } from '../../../node/network/proxy/proxy.ts'
@@ -83,10 +84,10 @@ class StandIn implements Transport {
 /** Tells when rules are in force. */
 class TimedDriver extends NftDriver {
   inForce: () => void = () => undefined
-  rules: readonly Rule[] = []
+  rules: Iterable<Rule> = []
 
-  override async apply(rules: readonly Rule[], fenced: readonly string[]): Promise<void> {
-    await super.apply(rules, fenced)
+  override async apply(rules: Iterable<Rule>, fenced: readonly string[], own: readonly string[], news?: RulesChange): Promise<void> {
+    await super.apply(rules, fenced, own, news)
     this.rules = rules
     this.inForce()
   }
@@ -209,7 +210,7 @@ const full = await startProxy(Number(values.services))
 const many = await connections(Number(values.connections))
 const changesMs = await besideReference(() => changes(full.api, full.driver, Number(values.changes), Number(values.services)))
 await full.stop()
-const rawLoadMs = nftAloneMs(full.driver.rules)
+const rawLoadMs = nftAloneMs([...full.driver.rules])
 endPod()
 const samples: RulesSamples = { one, many, loadMs: full.loadMs, rawLoadMs, changesMs }
 // A pipe takes less at once than ten thousand times are long.

@@ -8,6 +8,7 @@ import { silentLogger } from '../../../../node/base/logger.ts'
 import type { MemberView, MembershipView } from '../../../../node/base/views.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { Informers } from '../../../../node/client/informers.ts'
+import { ingresses } from '../../../../node/client/resource-types.ts'
 import { Ingress } from '../../../../node/network/ingress/ingress.ts'
 import { ranked } from '../../../../node/objects/services/announcer.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -16,9 +17,9 @@ import { reservePort } from '../../../support/ports.ts'
 
 const pem = (what: string): string => Buffer.from(`-----BEGIN ${what}-----\nAAAA\n-----END ${what}-----\n`).toString('base64')
 const members = ['a', 'b'].map((name): MemberView => ({ name, peerId: name, state: 'alive', sinceMs: 0 }))
-/** Each new table asks who is alive. */
+/** Each new table asks for all Ingresses. */
 let asked = 0
-const membership: MembershipView = { members: () => (asked++, members), onChange: () => () => undefined }
+const membership: MembershipView = { members: () => members, onChange: () => () => undefined }
 
 /** A backend, a free port for the proxy, and how to wait for its answer. */
 async function site() {
@@ -59,6 +60,9 @@ describe('network / ingress / ingress', () => {
   beforeEach(() => {
     api = new FakeApi()
     informers = new Informers({ client: createClient(api), clock: api.clock, logger: silentLogger })
+    const { cache } = informers.of(ingresses)
+    const list = cache.list.bind(cache)
+    cache.list = () => (asked++, list())
     told = []
     begun = []
     api.put('/apis/networking.k8s.io/v1/ingressclasses', { metadata: { name: 'shoal' }, spec: { controller: 'shoal.dev/ingress' } } as never)
@@ -108,6 +112,22 @@ describe('network / ingress / ingress', () => {
       await answers(200)
       api.remove('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/web')
       await answers(503)
+    } finally {
+      web.close()
+    }
+  })
+
+  it('follows only the Secrets that are named, and none by what is no name', async () => {
+    const { web, port, answers } = await site()
+    const followed: string[] = []
+    const apart = informers.apart.bind(informers)
+    informers.apart = (type, narrow) => (followed.push(`${narrow.namespace} ${narrow.fieldSelector}`), apart(type, narrow))
+    const spec = { ingressClassName: 'shoal', tls: [{ hosts: ['odd.test'], secretName: 'a,b' }] }
+    api.put('/apis/networking.k8s.io/v1/namespaces/default/ingresses', { metadata: { name: 'odd' }, spec } as never)
+    try {
+      await begin('a', port)
+      await answers(503)
+      deepEqual(followed.filter((one) => one.startsWith('default')), ['default metadata.name=pair,type!=helm.sh/release.v1'])
     } finally {
       web.close()
     }

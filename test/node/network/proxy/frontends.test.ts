@@ -28,11 +28,12 @@ describe('network / proxy / frontends', () => {
       let rules: readonly Rule[] = Array.from({ length: 8 }, () => rule(random.integer(ports), random.integer(9)))
       const frontends = new Frontends(rules)
       for (let turn = 0; turn < 400; turn++) {
-        const before = firstRules(rules)
+        const [old, before] = [new Set(rules), firstRules(rules)]
         rules = rules.flatMap((old) => (random.integer(6) === 0 ? (random.integer(3) === 0 ? [] : [rule(random.integer(2) === 0 ? old.frontend.port : random.integer(ports), turn % 250)]) : [old]))
         while (rules.length < 8) rules = [...rules, rule(random.integer(ports), turn % 250)]
         const after = firstRules(rules)
-        const { gone, come } = frontends.replace(rules)
+        const news = { gone: [...old.difference(new Set(rules))], come: rules.filter((one) => !old.has(one)) }
+        const { gone, come } = frontends.replace(rules, news)
         deepEqual(sorted(gone), sorted(changedRules(before, after)))
         deepEqual(sorted(come), sorted(changedRules(after, before)))
       }
