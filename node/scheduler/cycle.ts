@@ -1,7 +1,9 @@
-// One decision: filter all nodes, score what is left, choose. Pure but for the chance that breaks ties.
+// One decision: filter the nodes until enough are left, score those, choose. Pure but for the chance that samples and breaks ties.
 // When no node is left it says why, in the words of the reference scheduler, because people and tools read them.
 import type { Random } from '../../protocol/base/random.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
+import { comparedNodesMost } from './limits.ts'
+import { shuffled } from './sample.ts'
 import type { ClusterState, NodeState, Plugin, Rejection, Surroundings, Verdict } from './types.ts'
 
 export type Decision =
@@ -33,14 +35,17 @@ export function decide(pod: Pod, cluster: ClusterState, plugins: readonly Plugin
   if (refusal !== undefined) return { kind: 'unschedulable', ...explainRefusal(pod, cluster.nodes.length, refusal), preemptible: [], isRefused: true }
   const reject = rejections(prepared, cluster.nodes)
   // Room was made for it there, or somebody counts on it going there.
-  const nominated = cluster.nodes.find(({ node }) => node.metadata.name === pod.status?.nominatedNodeName)
+  const nominatedName = pod.status?.nominatedNodeName
+  const nominated = nominatedName === undefined ? undefined : cluster.nodes.find(({ node }) => node.metadata.name === nominatedName)
   if (nominated !== undefined && reject(nominated) === undefined) return { kind: 'node', name: nominated.node.metadata.name ?? '' }
   const feasible: NodeState[] = []
   const rejected: { readonly node: NodeState; readonly rejection: Rejection }[] = []
-  for (const node of cluster.nodes) {
+  const isSampled = cluster.nodes.length > comparedNodesMost && !prepared.some(({ verdict }) => verdict.hasFavourites === true)
+  for (const node of isSampled ? shuffled(cluster.nodes, random) : cluster.nodes) {
     const rejection = reject(node)
     if (rejection === undefined) feasible.push(node)
     else rejected.push({ node, rejection })
+    if (isSampled && feasible.length === comparedNodesMost) break
   }
   if (feasible.length === 0) {
     return {
@@ -49,7 +54,9 @@ export function decide(pod: Pod, cluster: ClusterState, plugins: readonly Plugin
       preemptible: rejected.filter((one) => one.rejection.preemptionHelps).map((one) => one.node),
     }
   }
-  return { kind: 'node', name: best(feasible, prepared, cluster.nodes, random).node.metadata.name ?? '' }
+  const totals = totalsOf(feasible, prepared, cluster.nodes, isSampled)
+  const highest = Math.max(...totals)
+  return { kind: 'node', name: random.pick(feasible.filter((_, number) => totals[number] === highest)).node.metadata.name ?? '' }
 }
 
 /** Lets every plugin read the Pod: once for a decision, and once more to find out who must make room for it. */
@@ -68,17 +75,17 @@ export function rejections(prepared: readonly Prepared[], nodes: readonly NodeSt
   }
 }
 
-function best(feasible: readonly NodeState[], prepared: readonly Prepared[], nodes: readonly NodeState[], random: Random): NodeState {
+/** The points of each feasible node. */
+function totalsOf(feasible: readonly NodeState[], prepared: readonly Prepared[], nodes: readonly NodeState[], isSample: boolean): readonly number[] {
   const totals = feasible.map(() => 0)
   for (const { plugin, verdict } of prepared) {
-    const score = verdict.score?.(nodes)
+    const score = verdict.score?.(nodes, isSample ? feasible : undefined)
     if (score === undefined) continue
     scaled(feasible.map((node) => score(node)), verdict.scale ?? 'plain').forEach((points, number) => {
       totals[number] = (totals[number] ?? 0) + points * plugin.weight
     })
   }
-  const highest = Math.max(...totals)
-  return random.pick(feasible.filter((_, number) => totals[number] === highest))
+  return totals
 }
 
 /** Scores between 0 and 100, in whole points so that small differences do not decide. */

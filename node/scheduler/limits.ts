@@ -12,6 +12,9 @@ export const unschedulableRetryMs = 300_000
 /** Bindings on their way at once; at the bound no further Pod is looked at. Those that only wait for a volume do not count. */
 export const bindingsInFlightMost = 64
 
+/** Nodes that can take a Pod and are compared for it. If the cluster has more, they are a sample; Kubernetes' samples are at least as large. */
+export const comparedNodesMost = 100
+
 /** Nodes that are compared when Pods must make room for a more important one; the others are not looked at. */
 export const preemptionNodesMost = 20
 

@@ -8,7 +8,8 @@ import { podBackoffBaseMs, podBackoffMostMs, refusedBackoffBaseMs, unschedulable
 
 interface Waiting {
   readonly key: string
-  readonly pod: Pod
+  pod: Pod
+  readonly priority: number
   readonly attempts: number
   /** When it may be tried again. */
   readonly readyMs: number
@@ -32,6 +33,7 @@ export class SchedulingQueue {
   readonly #wake: () => void
   /** Sorted: the next one is the last. */
   readonly #active: Waiting[] = []
+  readonly #activeByKey = new Map<string, Waiting>()
   readonly #inactive = new Map<string, Waiting & { readonly where: 'backoff' | 'unschedulable' }>()
   /** How often it was taken, and when it came first. */
   readonly #attempts = new Map<string, { readonly count: number; readonly sinceMs: number }>()
@@ -58,20 +60,17 @@ export class SchedulingQueue {
     this.#drop(key)
     const known = this.#attempts.get(key) ?? { count: 0, sinceMs: this.#clock.bootMs() }
     this.#attempts.set(key, known)
-    this.#activate({ key, pod, attempts: known.count, readyMs: 0, number: this.#count++ })
+    this.#activate({ key, pod, priority: priorityOf(pod), attempts: known.count, readyMs: 0, number: this.#count++ })
   }
 
   /** A Pod that waits has changed in a way that helps nothing. */
   refresh(key: string, pod: Pod): void {
-    const waiting = this.#inactive.get(key)
-    if (waiting !== undefined) this.#inactive.set(key, { ...waiting, pod })
-    const at = this.#active.findIndex((one) => one.key === key)
-    const active = this.#active[at]
-    if (active !== undefined) this.#active[at] = { ...active, pod }
+    const waiting = this.#inactive.get(key) ?? this.#activeByKey.get(key)
+    if (waiting !== undefined) waiting.pod = pod
   }
 
   has(key: string): boolean {
-    return this.#inactive.has(key) || this.#active.some((one) => one.key === key)
+    return this.#inactive.has(key) || this.#activeByKey.has(key)
   }
 
   /** The Pod needs no node any more. */
@@ -83,6 +82,7 @@ export class SchedulingQueue {
   next(): Taken | undefined {
     const next = this.#active.pop()
     if (next === undefined) return undefined
+    this.#activeByKey.delete(next.key)
     const taken = { count: next.attempts + 1, sinceMs: this.#attempts.get(next.key)?.sinceMs ?? this.#clock.bootMs() }
     this.#attempts.set(next.key, taken)
     return { key: next.key, pod: next.pod, attempts: taken.count, sinceMs: taken.sinceMs }
@@ -93,16 +93,16 @@ export class SchedulingQueue {
     const attempts = this.#attempts.get(key)?.count ?? 1
     const backoffMs = Math.min(podBackoffMostMs, (cause === 'refused' ? refusedBackoffBaseMs : podBackoffBaseMs) * 2 ** Math.min(attempts - 1, 10))
     const where = cause === 'error' ? 'backoff' : 'unschedulable'
-    this.#inactive.set(key, { key, pod, attempts, readyMs: this.#clock.bootMs() + backoffMs, number: this.#count++, where })
-    this.#plan()
+    const waiting = { key, pod, priority: priorityOf(pod), attempts, readyMs: this.#clock.bootMs() + backoffMs, number: this.#count++, where } as const
+    this.#inactive.set(key, waiting)
+    this.#releaseAt(dueMs(waiting))
   }
 
   /** Something changed that may help: unschedulable Pods (those that it concerns) are tried again, each not before its back-off. */
   somethingChanged(concerns: (pod: Pod) => boolean = () => true): void {
-    for (const [key, one] of this.#inactive) {
-      if (one.where === 'unschedulable' && concerns(one.pod)) this.#inactive.set(key, { ...one, where: 'backoff' })
-    }
-    this.#release()
+    const helped = this.#inactive.values().filter((one) => one.where === 'unschedulable' && concerns(one.pod)).toArray()
+    for (const one of helped) this.#inactive.set(one.key, { ...one, where: 'backoff' })
+    if (helped.length > 0) this.#release()
   }
 
   stop(): void {
@@ -118,11 +118,10 @@ export class SchedulingQueue {
       this.#inactive.delete(key)
       this.#activate(one)
     }
-    this.#plan()
+    this.#releaseAt(this.#inactive.values().reduce((firstMs, one) => Math.min(firstMs, dueMs(one)), Number.POSITIVE_INFINITY))
   }
 
-  #plan(): void {
-    const nextMs = Math.min(...[...this.#inactive.values()].map(dueMs))
+  #releaseAt(nextMs: number): void {
     if (!Number.isFinite(nextMs) || (this.#timer !== undefined && this.#timer.atMs <= nextMs)) return
     this.#timer?.timer.cancel()
     const timer = this.#clock.after(Math.max(0, nextMs - this.#clock.bootMs()), () => {
@@ -134,11 +133,26 @@ export class SchedulingQueue {
 
   #drop(key: string): void {
     this.#inactive.delete(key)
-    const at = this.#active.findIndex((one) => one.key === key)
-    if (at >= 0) this.#active.splice(at, 1)
+    this.#deactivate(key)
+  }
+
+  #deactivate(key: string): void {
+    const active = this.#activeByKey.get(key)
+    if (active === undefined) return
+    this.#activeByKey.delete(key)
+    this.#active.splice(this.#placeOf(active), 1)
   }
 
   #activate(item: Waiting): void {
+    // It may have been added anew while its binding failed.
+    this.#deactivate(item.key)
+    this.#active.splice(this.#placeOf(item), 0, item)
+    this.#activeByKey.set(item.key, item)
+    this.#wake()
+  }
+
+  /** Where it stands among the active ones, or would. */
+  #placeOf(item: Waiting): number {
     let low = 0
     let high = this.#active.length
     while (low < high) {
@@ -147,13 +161,12 @@ export class SchedulingQueue {
       if (other !== undefined && isBefore(item, other)) low = middle + 1
       else high = middle
     }
-    this.#active.splice(low, 0, item)
-    this.#wake()
+    return low
   }
 }
 
 const dueMs = (one: Waiting & { readonly where: 'backoff' | 'unschedulable' }): number => (one.where === 'backoff' ? one.readyMs : one.readyMs + unschedulableRetryMs)
 
 function isBefore(one: Waiting, other: Waiting): boolean {
-  return priorityOf(one.pod) !== priorityOf(other.pod) ? priorityOf(one.pod) > priorityOf(other.pod) : one.number < other.number
+  return one.priority !== other.priority ? one.priority > other.priority : one.number < other.number
 }

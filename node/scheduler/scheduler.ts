@@ -8,7 +8,7 @@ import type { Term } from '../base/held-work.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Metrics } from '../base/metrics.ts'
-import type { MembershipView, WorksView } from '../base/views.ts'
+import type { MembershipView, MemberView, WorksView } from '../base/views.ts'
 import { type Client, createClient } from '../client/client.ts'
 import { isConflict, isNotFound } from '../client/errors.ts'
 import { createEventRecorder, type EventRecorder, referenceTo } from '../client/event-recorder.ts'
@@ -108,6 +108,7 @@ class Scheduler implements Term {
   readonly #abort = new AbortController()
   readonly #ends: (() => void)[] = []
   readonly #binding = new Set<Promise<void>>()
+  #suspects: { readonly among: readonly MemberView[]; readonly names: ReadonlySet<string> } | undefined
   #starting: Promise<void> = Promise.resolve()
   #beat: Timer | undefined
   #turn: Timer | undefined
@@ -251,7 +252,7 @@ class Scheduler implements Term {
 
   #cluster(): ClusterState {
     const namespaces = this.#informers.of(namespaceType).cache
-    return this.#snapshot.cluster({ namespaceLabels: (name) => namespaces.get(name)?.metadata.labels, suspects: this.#suspects(), volumes: this.#volumes.state })
+    return this.#snapshot.cluster({ namespaceLabels: (name) => namespaces.get(name)?.metadata.labels, suspects: this.#suspectNames(), volumes: this.#volumes.state })
   }
 
   #schedule(taken: Taken): void {
@@ -307,10 +308,13 @@ class Scheduler implements Term {
     }
   }
 
-  #suspects(): ReadonlySet<string> {
+  #suspectNames(): ReadonlySet<string> {
     const members = this.#deps.membership.members()
+    if (this.#suspects?.among === members) return this.#suspects.names
     const alive = new Set(members.filter((one) => one.state === 'alive').map((one) => one.name))
-    return new Set(members.filter((one) => one.state !== 'alive' && !alive.has(one.name)).map((one) => one.name))
+    const names = new Set(members.filter((one) => one.state !== 'alive' && !alive.has(one.name)).map((one) => one.name))
+    this.#suspects = { among: members, names }
+    return names
   }
 
   #inBackground(work: Promise<void>): void {

@@ -15,6 +15,7 @@ class Tally {
   readonly weighed = new Map<string, number>()
   /** The few that have host ports or affinities, so that a change of one Pod need not look into all. */
   readonly #particular = new Map<string, Pod>()
+  #allocatable: NodeState['allocatable'] = new Map()
   #state: NodeState | undefined
 
   add(uid: string, pod: Pod): void {
@@ -33,6 +34,7 @@ class Tally {
 
   setNode(node: Node | undefined): void {
     this.node = node
+    this.#allocatable = amountsOf(node?.status?.allocatable ?? node?.status?.capacity)
     this.#state = undefined
   }
 
@@ -52,7 +54,7 @@ class Tally {
     const particular = [...this.#particular.values()]
     return {
       node, pods: [...this.pods.values()], podsWithAffinity: particular.filter(hasAffinity), hostPorts: particular.flatMap((pod) => hostPorts(pod)),
-      requested: new Map(this.requested), weighed: new Map(this.weighed), allocatable: amountsOf(node.status?.allocatable ?? node.status?.capacity),
+      requested: new Map(this.requested), weighed: new Map(this.weighed), allocatable: this.#allocatable,
     }
   }
 }
@@ -68,7 +70,10 @@ function withPods(state: NodeState, pods: readonly Pod[]): NodeState {
 }
 
 /** The node's state without some of its Pods, as if they had been taken off. */
-export const without = (state: NodeState, gone: ReadonlySet<string>): NodeState => withPods(state, state.pods.filter((pod) => !gone.has(pod.metadata.uid ?? '')))
+export const without = (state: NodeState, gone: ReadonlySet<string>): NodeState => {
+  const staying = state.pods.filter((pod) => !gone.has(pod.metadata.uid ?? ''))
+  return staying.length === state.pods.length ? state : withPods(state, staying)
+}
 
 /** The nodes as they are for this Pod: where others made room for one that is as important at least, its place is taken. */
 export function withNominated(nodes: readonly NodeState[], pod: Pod, nominated: Iterable<Pod>): readonly NodeState[] {
@@ -86,6 +91,8 @@ export class Snapshot {
   /** uid of each counted Pod to its node's name. */
   readonly #places = new Map<string, string>()
   readonly #assumed = new Set<string>()
+  /** The tallies by their names; undefined when one has come or gone. */
+  #inOrder: readonly Tally[] | undefined
 
   setNode(node: Node): void {
     this.#tally(node.metadata.name ?? '').setNode(node)
@@ -94,7 +101,9 @@ export class Snapshot {
   removeNode(name: string): void {
     const tally = this.#tallies.get(name)
     tally?.setNode(undefined)
-    if (tally?.pods.size === 0) this.#tallies.delete(name)
+    if (tally?.pods.size !== 0) return
+    this.#tallies.delete(name)
+    this.#inOrder = undefined
   }
 
   /** A Pod as the API shows it. */
@@ -132,11 +141,11 @@ export class Snapshot {
   /** The picture now, nodes in the order of their names. */
   cluster({ namespaceLabels, suspects, volumes }: Surroundings): ClusterState {
     const nodes: NodeState[] = []
-    for (const tally of this.#tallies.values()) {
+    this.#inOrder ??= [...this.#tallies].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, tally]) => tally)
+    for (const tally of this.#inOrder) {
       const state = tally.state()
       if (state !== undefined) nodes.push(state)
     }
-    nodes.sort((a, b) => ((a.node.metadata.name ?? '') < (b.node.metadata.name ?? '') ? -1 : 1))
     return { nodes, namespaceLabels, suspects, volumes }
   }
 
@@ -156,6 +165,7 @@ export class Snapshot {
     if (known !== undefined) return known
     const made = new Tally()
     this.#tallies.set(name, made)
+    this.#inOrder = undefined
     return made
   }
 }

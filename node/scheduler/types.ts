@@ -46,6 +46,9 @@ export interface Rejection {
 /** Looks at all nodes together, then answers for single ones of them. */
 export type Look<Answer> = (nodes: readonly NodeState[]) => (node: NodeState) => Answer
 
+/** As a look. If there is a `sample`, only its nodes are asked about. */
+export type Scoring = (nodes: readonly NodeState[], sample: readonly NodeState[] | undefined) => (node: NodeState) => number
+
 /** A plugin's answers for one Pod. */
 export interface Verdict {
   /** Why the Pod can go nowhere, whatever the node. */
@@ -53,7 +56,9 @@ export interface Verdict {
   /** Looks hundreds of times where Pods must make room, each time at other Pods on one node: what is known of the others is kept (`perNode`). */
   readonly filter?: Look<Rejection | undefined>
   /** Any scale, see `scale`. Nobody asks before a node has passed the filters. */
-  readonly score?: Look<number>
+  readonly score?: Scoring
+  /** The Pod would like to be on particular nodes, which a sample would miss: all are compared. */
+  readonly hasFavourites?: boolean
   /** How raw scores become 0..100 over the nodes that are left: as they are, the highest is 100, or the highest is 0. */
   readonly scale?: 'plain' | 'highestBest' | 'lowestBest'
 }

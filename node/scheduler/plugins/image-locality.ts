@@ -12,7 +12,8 @@ export const imageLocality: Plugin = {
   prepare: (pod) => {
     const images = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])].map((container) => normalized(container.image ?? ''))
     return {
-      score: (nodes) => {
+      score: (all, sample) => {
+        const nodes = sample ?? all
         const spread = new Map(images.map((image) => [image, nodes.filter(({ node }) => imageBytes(node, image) > 0).length / nodes.length]))
         const limitBytes = mostBytes * images.length
         return ({ node }) => {
@@ -25,8 +26,16 @@ export const imageLocality: Plugin = {
   },
 }
 
+/** The sizes of each Node's images by their names: a Node changes seldom, and many decisions ask it. */
+const sizes = new WeakMap<Node, ReadonlyMap<string, number>>()
+
 function imageBytes(node: Node, image: string): number {
-  return node.status?.images?.find((one) => one.names?.some((name) => normalized(name) === image))?.sizeBytes ?? 0
+  const known = sizes.get(node)
+  if (known !== undefined) return known.get(image) ?? 0
+  // Of two with one name the first counts.
+  const images = (node.status?.images ?? []).toReversed()
+  sizes.set(node, new Map(images.flatMap(({ names = [], sizeBytes = 0 }) => names.map((name) => [normalized(name), sizeBytes]))))
+  return imageBytes(node, image)
 }
 
 /** `nginx` is `docker.io/library/nginx:latest`. */

@@ -2,6 +2,7 @@
 // Source: Kubernetes concepts, Assigning Pods to Nodes, inter-pod affinity and anti-affinity.
 import type { Pod, PodAffinityTerm } from '../../objects/generated/core-v1.ts'
 import { selects } from '../../objects/pods/label-match.ts'
+import { askingAbout, candidatesOf } from '../node-indexes.ts'
 import { type NodeState, perNode, type Plugin, reject, type Surroundings } from '../types.ts'
 
 /** What a term finds among some nodes: how many Pods it selects, by the value of its topology key. */
@@ -18,12 +19,15 @@ export const interPodAffinity: Plugin = {
   prepare: (pod, surroundings) => {
     const { podAffinity, podAntiAffinity } = pod.spec?.affinity ?? {}
     const finder = (term: PodAffinityTerm): ((nodes: readonly NodeState[]) => Found) => {
-      const count = perNode((state) => state.pods.filter((other) => isMeant(term, pod, other, surroundings)).length)
+      const candidates = candidatesOf(term.labelSelector)
+      const meant = perNode((state) => candidates(state).filter((other) => isMeant(term, pod, other, surroundings)).length)
+      const count = (state: NodeState): number => (candidates(state).length === 0 ? 0 : meant(state))
       return (nodes) => ({ term, domains: domainsOf(term, nodes, count) })
     }
     const near = (podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map(finder)
     const far = (podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map(finder)
-    const refusals = perNode((state) => refusalsOn(state, pod, surroundings))
+    const asking = askingAbout(pod)
+    const refusals = perNode((state) => refusalsOn(state, asking(state), pod, surroundings))
     const wishes = [
       ...(podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm, weight }) => ({ weight, find: finder(podAffinityTerm) })),
       ...(podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm, weight }) => ({ weight: -weight, find: finder(podAffinityTerm) })),
@@ -32,7 +36,7 @@ export const interPodAffinity: Plugin = {
       filter: (nodes) => {
         const wanted = near.map((find) => find(nodes))
         const unwanted = far.map((find) => find(nodes))
-        const refused = new Set(nodes.flatMap(refusals))
+        const refused = new Set(nodes.filter((state) => asking(state).length > 0).flatMap(refusals))
         return (state) => {
           if (!wanted.every((found) => isNear(found, state, pod, surroundings))) return reject("node(s) didn't match pod affinity rules", false)
           if (unwanted.some((found) => countAt(found, state) > 0)) return reject("node(s) didn't match pod anti-affinity rules", true)
@@ -42,11 +46,12 @@ export const interPodAffinity: Plugin = {
       },
       score: (nodes) => {
         const granted = wishes.map(({ weight, find }) => ({ weight, found: find(nodes) }))
-        const points = pointsByLabel(nodes, pod, surroundings)
+        const points = pointsByLabel(nodes, asking, pod, surroundings)
         return (state) => granted.reduce((sum, { weight, found }) => sum + weight * countAt(found, state), 0)
           + (points.size === 0 ? 0 : labelsOf(state).reduce((sum, label) => sum + (points.get(label) ?? 0), 0))
       },
       scale: 'highestBest',
+      hasFavourites: wishes.some(({ weight }) => weight > 0),
     }
   },
 }
@@ -54,10 +59,9 @@ export const interPodAffinity: Plugin = {
 function domainsOf(term: PodAffinityTerm, nodes: readonly NodeState[], count: (state: NodeState) => number): Found['domains'] {
   const domains = new Map<string, number>()
   for (const state of nodes) {
-    const value = state.node.metadata.labels?.[term.topologyKey]
-    if (value === undefined) continue
     const here = count(state)
-    if (here > 0) domains.set(value, (domains.get(value) ?? 0) + here)
+    const value = here === 0 ? undefined : state.node.metadata.labels?.[term.topologyKey]
+    if (value !== undefined) domains.set(value, (domains.get(value) ?? 0) + here)
   }
   return domains
 }
@@ -90,16 +94,16 @@ function labelMeant(term: PodAffinityTerm, { node }: NodeState, owner: Pod, pod:
 }
 
 /** The labels of whose nodes the Pods on this one refuse the newcomer. */
-function refusalsOn(state: NodeState, pod: Pod, surroundings: Surroundings): readonly string[] {
-  return state.podsWithAffinity.flatMap((other) => (other.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
+function refusalsOn(state: NodeState, asking: readonly Pod[], pod: Pod, surroundings: Surroundings): readonly string[] {
+  return asking.flatMap((other) => (other.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
     .flatMap((term) => labelMeant(term, state, other, pod, surroundings)))
 }
 
 /** What the Pods that run would like of the newcomer: points for the nodes with a label. Plain loops, as it may be thousands that each decision asks. */
-function pointsByLabel(nodes: readonly NodeState[], pod: Pod, surroundings: Surroundings): ReadonlyMap<string, number> {
+function pointsByLabel(nodes: readonly NodeState[], asking: (state: NodeState) => readonly Pod[], pod: Pod, surroundings: Surroundings): ReadonlyMap<string, number> {
   const points = new Map<string, number>()
   for (const state of nodes) {
-    for (const other of state.podsWithAffinity) {
+    for (const other of asking(state)) {
       const { podAffinity, podAntiAffinity } = other.spec?.affinity ?? {}
       const add = (term: PodAffinityTerm, weight: number): void => {
         for (const label of labelMeant(term, state, other, pod, surroundings)) points.set(label, (points.get(label) ?? 0) + weight)

@@ -6,7 +6,8 @@ import { selects } from '../../objects/pods/label-match.ts'
 import { allowsNode } from '../../objects/pods/node-match.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { untoleratedTaint } from '../../objects/pods/tolerations.ts'
-import { type Look, type NodeState, perNode, type Plugin, reject, type Rejection } from '../types.ts'
+import { candidatesOf, ownedBy } from '../node-indexes.ts'
+import { type Look, type NodeState, perNode, type Plugin, reject, type Rejection, type Scoring } from '../types.ts'
 
 interface Spread {
   readonly key: string
@@ -14,6 +15,8 @@ interface Spread {
   readonly minDomains: number
   /** Matching Pods by domain, over those of the nodes that count. */
   readonly count: (nodes: readonly NodeState[]) => ReadonlyMap<string, number>
+  /** Whether the node may have a matching Pod. */
+  readonly mayMatch: (state: NodeState) => boolean
   readonly isSelf: boolean
 }
 
@@ -50,12 +53,16 @@ const filterOf = (hard: readonly Spread[]): Look<Rejection | undefined> => (node
   }
 }
 
-const scoreOf = (scored: readonly Spread[]): Look<number> => (nodes) => {
-  const useful = scored.map(({ key, count }) => ({ key, domains: count(nodes) })).filter(({ domains }) => domains.size > 1)
+const scoreOf = (scored: readonly Spread[]): Scoring => (nodes, sample) => {
+  const useful = scored.flatMap(({ key, count, mayMatch }) => {
+    // A node outside the sample matters only by the Pods that it adds to its domain.
+    const domains = count(sample === undefined ? nodes : [...new Set([...sample, ...nodes.filter(mayMatch)])])
+    return domains.size > 1 ? [{ key, domains, most: Math.max(...domains.values()) }] : []
+  })
   // Few domains weigh less: their counts are higher by nature.
-  return ({ node }) => useful.reduce((sum, { key, domains }) => {
+  return ({ node }) => useful.reduce((sum, { key, domains, most }) => {
     const domain = node.metadata.labels?.[key]
-    const count = domain === undefined ? Math.max(...domains.values()) : (domains.get(domain) ?? 0)
+    const count = domain === undefined ? most : (domains.get(domain) ?? 0)
     return sum + count * Math.log(domains.size + 2)
   }, 0)
 }
@@ -70,37 +77,26 @@ function spreadOf(pod: Pod, constraint: TopologySpreadConstraint): Spread {
     && Object.entries(extra).every(([key, value]) => other.metadata.labels?.[key] === value)
   const counts = (state: NodeState): boolean => ((constraint.nodeAffinityPolicy ?? 'Honor') !== 'Honor' || allowsNode(pod, state.node))
     && (constraint.nodeTaintsPolicy !== 'Honor' || untoleratedTaint(pod, state.node.spec?.taints, ['NoSchedule', 'NoExecute']) === undefined)
+  const candidates = candidatesOf(constraint.labelSelector)
+  const mayMatch = (state: NodeState): boolean => candidates(state).length > 0
+  const matching = perNode((state) => candidates(state).filter((other) => other.metadata.namespace === pod.metadata.namespace && stays(other) && isCounted(other)).length)
   return {
     key: constraint.topologyKey, maxSkew: constraint.maxSkew, minDomains: constraint.minDomains ?? 1, isSelf: isCounted(pod),
-    count: counter(constraint.topologyKey, counts, perNode((state) => state.pods.filter((other) => other.metadata.namespace === pod.metadata.namespace && stays(other) && isCounted(other)).length)),
+    mayMatch, count: counter(constraint.topologyKey, counts, (state) => (mayMatch(state) ? matching(state) : 0)),
   }
 }
 
 const stays = ({ metadata }: Pod): boolean => metadata.deletionTimestamp === undefined
 
-/** Pods by owner on each node: nodes change one at a time, and every decision asks about all of them. */
-const families = new WeakMap<NodeState, ReadonlyMap<string, number>>()
-
-function familiesOn(state: NodeState): ReadonlyMap<string, number> {
-  const known = families.get(state)
-  if (known !== undefined) return known
-  const counts = new Map<string, number>()
-  for (const pod of state.pods) {
-    const owner = controllerOf(pod.metadata)?.uid
-    if (owner !== undefined && stays(pod)) counts.set(owner, (counts.get(owner) ?? 0) + 1)
-  }
-  families.set(state, counts)
-  return counts
-}
-
 /** Pods of the same owner count as belonging together. */
 function defaultSpreads(pod: Pod): readonly Spread[] {
   const owner = controllerOf(pod.metadata)?.uid
   if (owner === undefined) return []
-  const siblings = (state: NodeState): number => familiesOn(state).get(owner) ?? 0
+  const owned = ownedBy(owner)
+  const siblings = (state: NodeState): number => owned(state).filter(stays).length
   const counts = (state: NodeState): boolean => allowsNode(pod, state.node)
   return [{ key: hostname, maxSkew: 3 }, { key: zone, maxSkew: 5 }].map(({ key, maxSkew }) => ({
-    key, maxSkew, minDomains: 1, isSelf: true, count: counter(key, counts, siblings),
+    key, maxSkew, minDomains: 1, isSelf: true, mayMatch: (state) => owned(state).length > 0, count: counter(key, counts, siblings),
   }))
 }
 

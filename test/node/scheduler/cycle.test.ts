@@ -1,10 +1,11 @@
 // Decisions over small clusters: every plugin's word, the message that says why not, and where Pods go when they may choose.
 // Messages are those of the reference scheduler.
 import assert from 'node:assert/strict'
-import type { Node, Pod } from '../../../node/objects/generated/core-v1.ts'
+import type { Node, Pod, PodAffinityTerm } from '../../../node/objects/generated/core-v1.ts'
 import { decide, type Decision } from '../../../node/scheduler/cycle.ts'
 import { plugins } from '../../../node/scheduler/plugins/registry.ts'
 import { Snapshot } from '../../../node/scheduler/snapshot.ts'
+import type { Plugin } from '../../../node/scheduler/types.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { noVolumes } from '../../support/volume-fixtures.ts'
 
@@ -165,5 +166,64 @@ describe('scheduler / cycle / scores', () => {
   it('prefers a node that has a large image', () => {
     const withImage: Node = { ...node('b'), status: { allocatable: { cpu: '2', memory: '4Gi', pods: '10' }, images: [{ names: ['docker.io/library/big:latest'], sizeBytes: 900 * 1024 * 1024 }] } }
     assert.equal(new World(node('a'), withImage).where(pod({ containers: [{ name: 'c', image: 'big' }] })), 'b')
+  })
+})
+
+describe('scheduler / cycle / many nodes', () => {
+  const zoneLabel = 'topology.kubernetes.io/zone'
+  const nameOf = (number: number): string => `n${String(number).padStart(3, '0')}`
+  /** Neighbours by name stand in one of three zones. */
+  const large = (size = 600): World => new World(...Array.from({ length: size }, (_, number) => node(nameOf(number), {}, { [zoneLabel]: `z${Math.floor((3 * number) / size)}` })))
+  const surroundings = { namespaceLabels: () => undefined, suspects: new Set<string>(), volumes: noVolumes }
+  const term = (app: string, topologyKey = 'kubernetes.io/hostname') => ({ labelSelector: { matchLabels: { app } }, topologyKey })
+
+  /** Places the Pods one after the other, and answers where. */
+  function placeAll(world: World, pods: readonly Pod[]): readonly string[] {
+    const random = seededRandom(11)
+    return pods.map((one) => {
+      const decision = decide(one, world.snapshot.cluster(surroundings), plugins, random)
+      assert.equal(decision.kind, 'node')
+      world.run(decision.name, one)
+      return decision.name
+    })
+  }
+
+  it('looks at all nodes of a small cluster, and at a hundred of a large one', () => {
+    const looks = [10, 100, 600].map((size) => {
+      let looked = 0
+      const counting: Plugin = { name: 'Counting', weight: 0, prepare: () => ({ filter: () => () => void looked++ }) }
+      decide(pod(), large(size).snapshot.cluster(surroundings), [...plugins, counting], seededRandom(1))
+      return looked
+    })
+    assert.deepEqual(looks, [10, 100, 100])
+  })
+
+  it('finds the one node that can take a Pod, and counts all if none can', () => {
+    const world = large()
+    const wanted = [0, 299, 599].map(nameOf)
+    assert.deepEqual(placeAll(world, wanted.map((name) => pod({ nodeSelector: { 'kubernetes.io/hostname': name } }))), wanted)
+    assert.equal(world.why(pod(asking('3'))), '0/600 nodes are available: 600 Insufficient cpu.')
+  })
+
+  it('spreads the Pods of one owner over nodes and zones, also those outside the sample', () => {
+    const places = placeAll(large(), Array.from({ length: 12 }, () => pod({}, {}, 'web')))
+    assert.equal(new Set(places).size, 12)
+    assert.deepEqual([...Map.groupBy(places, (name) => Math.floor(Number(name.slice(1)) / 200)).values()].map((names) => names.length), [4, 4, 4])
+  })
+
+  it('gives a Pod the node that it prefers, or that of the Pod that it would like to be near', () => {
+    const world = large().run('n123', pod({}, { app: 'cache' }))
+    const preference = { matchFields: [{ key: 'metadata.name', operator: 'In', values: ['n456'] }] }
+    const byNode = (): Pod => pod({ affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, preference }] } } })
+    const byPod = (): Pod => pod({ affinity: { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: term('cache') }] } } })
+    assert.deepEqual(placeAll(world, [byNode(), byPod(), byNode(), byPod()]), ['n456', 'n123', 'n456', 'n123'])
+  })
+
+  it('keeps a Pod out of a zone for a Pod on any of its nodes, whatever the selector of that looks like', () => {
+    const refusing = (one: PodAffinityTerm): Pod => pod({ affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [one] } } })
+    const byKey = { labelSelector: { matchExpressions: [{ key: 'app', operator: 'Exists' }] }, topologyKey: zoneLabel }
+    const world = large().run('n000', refusing(term('web', zoneLabel))).run('n599', refusing(byKey))
+    const places = placeAll(world, Array.from({ length: 8 }, () => pod({}, { app: 'web' })))
+    assert.deepEqual(places.filter((name) => name < 'n200' || name >= 'n400'), [])
   })
 })

@@ -89,7 +89,7 @@ describe('scheduler / preemption', () => {
     const unscored: Plugin = { name: 'unscored', weight: 1, prepare: () => ({ score: () => assert.fail('nobody compares nodes here') }) }
     const chosen = planPreemption({ pod: apart, cluster: state, nodes: state.nodes, budgets: [], plugins: [...plugins, unscored] })
     assert.equal(chosen?.victims.length, 3)
-    assert.equal(looks, 2, 'one for each of its terms')
+    assert.equal(looks, 1, 'for all its terms together')
   })
 
   it('waits while Pods end for it where it can still go, and never when it must not take places', () => {
