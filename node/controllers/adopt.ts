@@ -9,7 +9,7 @@ import { groupVersion, type ResourceType } from '../client/resource-types.ts'
 import type { ApiObject } from '../client/types.ts'
 import { planClaim } from './claim.ts'
 import type { Selecting } from './owner-keys.ts'
-import { orphansOf, ownedBy } from './ownership-index.ts'
+import { orphansFor, ownedBy } from './ownership-index.ts'
 
 /**
  * Answers everything that the owner has afterwards. `mayAdopt` is what it asks of orphans besides labels. The informer needs the
@@ -19,7 +19,7 @@ export async function claimChildren<Owner extends ApiObject, Child extends ApiOb
   client: Client, ownerType: ResourceType<Owner>, owner: Selecting, children: Informer<Child>, mayAdopt: (orphan: Child) => boolean = () => true,
 ): Promise<readonly Child[]> {
   const { name = '', namespace, uid } = owner.metadata
-  const claim = planClaim(owner.metadata, owner.spec?.selector, [...ownedBy(children, uid), ...orphansOf(children, namespace).filter(mayAdopt)])
+  const claim = planClaim(owner.metadata, owner.spec?.selector, [...ownedBy(children, uid), ...orphansFor(children, owner, owner.spec?.selector?.matchLabels).filter(mayAdopt)])
   for (const child of claim.release) {
     const rest = (child.metadata.ownerReferences ?? []).filter((reference) => reference.uid !== uid)
     await setOwners(client, children, child, rest)

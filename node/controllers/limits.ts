@@ -19,6 +19,15 @@ export const podBurst = 500
  */
 export const progressWait = { fewestPods: 10, msPerPod: 15, mostMs: 1_000 } as const
 
+/** An owner looks at so many orphans of its namespace one by one; more are found by their labels, for which an index is made. */
+export const fewOrphans = 100
+
+/**
+ * A look at a DaemonSet is one at all nodes. From `fewestNodes` on, changes of its Pods and of nodes gather for `msPerNode` for each node,
+ * so that these looks take a small share of the thread. Longer: its status and a rollout lag.
+ */
+export const daemonWait = { fewestNodes: 100, msPerNode: 0.25 } as const
+
 /** Endpoints in one slice; more open another slice (Kubernetes concepts, EndpointSlices). */
 export const endpointsPerSlice = 100
 

@@ -7,14 +7,17 @@ import type { LabelSelector } from '../objects/generated/meta-v1.ts'
 import { selects } from '../objects/pods/label-match.ts'
 import { controllerOf } from '../objects/pods/owners.ts'
 import type { KeySink } from './controller.ts'
+import { selecting } from './label-index.ts'
 
 /** An owner that chooses its children by labels. */
 export type Selecting = ApiObject & { readonly spec?: { readonly selector?: LabelSelector | undefined } | undefined }
 
-/** Where owners are found: an informer. */
-interface Owners<Owner> {
-  readonly cache: { inNamespace(namespace: string | undefined): readonly Owner[] }
-}
+/** Finds the owners that may select an orphan, and perhaps others. */
+export type Owners<Owner> = (orphan: ApiObject) => readonly Owner[]
+
+/** Finds them among the objects of an informer. */
+export const ownersIn = <Owner extends Selecting>(informer: Informer<Owner>): Owners<Owner> =>
+  (orphan) => selecting(informer, ({ spec }) => spec?.selector?.matchLabels, orphan)
 
 /** Keys of the owners of `kind` that a child belongs to or, as an orphan, might. `fits` is what an owner asks for besides labels. */
 export function ownerKeys<Owner extends Selecting, Child extends ApiObject>(
@@ -23,7 +26,7 @@ export function ownerKeys<Owner extends Selecting, Child extends ApiObject>(
   const { namespace, labels } = child.metadata
   const controller = controllerOf(child.metadata)
   if (controller !== undefined) return controller.kind === kind ? [`${namespace}/${controller.name}`] : []
-  return owners.cache.inNamespace(namespace).filter((owner) => selects(owner.spec?.selector, labels) && fits(owner, child)).map(keyOf)
+  return owners(child).filter((owner) => selects(owner.spec?.selector, labels) && fits(owner, child)).map(keyOf)
 }
 
 /**

@@ -6,6 +6,8 @@ import { isPodActive } from '../objects/pods/lifecycle.ts'
 import { controllerOf } from '../objects/pods/owners.ts'
 import type { Informer } from '../client/informer.ts'
 import type { ApiObject } from '../client/types.ts'
+import { candidates } from './label-index.ts'
+import { fewOrphans } from './limits.ts'
 
 export const ownerIndex = 'owner'
 
@@ -22,9 +24,11 @@ export function ownedBy<T extends ApiObject>(informer: Informer<T>, ownerUid: st
   return ownerUid === undefined ? [] : informer.cache.byIndex(ownerIndex, ownerUid)
 }
 
-/** What nothing controls in a namespace. The informer needs the index `ownerIndex`. */
-export function orphansOf<T extends ApiObject>(informer: Informer<T>, namespace: string | undefined): readonly T[] {
-  return informer.cache.byIndex(ownerIndex, orphan(namespace))
+/** What nothing controls in the owner's namespace: all that have these labels, and perhaps others. The informer needs the index `ownerIndex`. */
+export function orphansFor<T extends ApiObject>(informer: Informer<T>, owner: ApiObject, labels: ObjectMeta['labels']): readonly T[] {
+  const key = orphan(owner.metadata.namespace)
+  if (informer.cache.countByIndex(ownerIndex, key) <= fewOrphans) return informer.cache.byIndex(ownerIndex, key)
+  return candidates(informer, owner, labels).filter(({ metadata }) => controllerOf(metadata) === undefined)
 }
 
 /** Active Pods of these owners, counted by node. */

@@ -12,7 +12,8 @@ import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { claimChildren } from '../adopt.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
-import { ownerKeys, watchChildren } from '../owner-keys.ts'
+import { daemonWait } from '../limits.ts'
+import { ownerKeys, ownersIn, watchChildren } from '../owner-keys.ts'
 import { byOwner, ownerIndex } from '../ownership-index.ts'
 import { forgetRevisions, writeRevision } from '../revision-writer.ts'
 import { planRevision, revisionLabel, surplusRevisions } from '../revisions.ts'
@@ -52,14 +53,19 @@ class DaemonSetController implements Controller {
       this.#sets.onChange(({ object }) => sink.add(keyOf(object))),
       this.#nodes.onChange(({ kind, object, previous }) => {
         const isMoved = kind !== 'updated' || !sameJson(placement(object), placement(previous))
-        if (isMoved) this.#sets.cache.list().forEach((set) => sink.add(keyOf(set)))
+        if (isMoved) this.#sets.cache.list().forEach((set) => sink.addAfter(keyOf(set), this.#gatherMs()))
       }),
-      watchChildren(this.#pods, sink, (pod) => this.#ownersOf(pod)),
+      watchChildren(this.#pods, sink, (pod) => this.#ownersOf(pod), () => this.#gatherMs()),
     )
   }
 
+  #gatherMs(): number {
+    const nodes = this.#nodes.cache.size
+    return nodes < daemonWait.fewestNodes ? 0 : nodes * daemonWait.msPerNode
+  }
+
   #ownersOf(pod: Pod): readonly string[] {
-    return ownerKeys('DaemonSet', this.#sets, pod)
+    return ownerKeys('DaemonSet', ownersIn(this.#sets), pod)
   }
 
   async reconcile(key: string, signal: AbortSignal): Promise<WorkResult> {
@@ -75,9 +81,10 @@ class DaemonSetController implements Controller {
     }
     await this.#report(set, plan.status)
     for (const one of plan.remove) await this.#delete(set, one)
+    const byNode = Map.groupBy(pods, nodeOf)
     for (const node of plan.create) {
       if (signal.aborted) return settled
-      await this.#create(set, update, node, pods.filter((pod) => nodeOf(pod) === node))
+      await this.#create(set, update, node, byNode.get(node) ?? [])
     }
     const used = new Set([hashOf(update), ...pods.map((pod) => pod.metadata.labels?.[revisionLabel])])
     await forgetRevisions(this.#deps.client, this.#revisions, surplusRevisions(set, revisions, (one) => used.has(hashOf(one))))
@@ -85,7 +92,11 @@ class DaemonSetController implements Controller {
   }
 
   async #create(set: DaemonSet, update: ControllerRevision, node: string, there: readonly Pod[]): Promise<void> {
-    const pod = podFor(set, update, node, there)
+    const isTaken = (name: string): boolean => {
+      const namesake = this.#pods.cache.get(`${set.metadata.namespace}/${name}`)
+      return namesake !== undefined && nodeOf(namesake) !== node
+    }
+    const pod = podFor(set, update, node, there, isTaken)
     try {
       this.#pods.assume(await this.#deps.client.resource(podType).create(pod))
       this.#events.event(referenceTo(daemonSetType, set), 'Normal', 'SuccessfulCreate', `Created pod: ${pod.metadata.name}`)

@@ -50,8 +50,19 @@ export function nodeOf(pod: Pod): string {
 /** The hash of a revision, as Pods carry it. */
 export const hashOf = (revision: ControllerRevision): string => revision.metadata.labels?.[revisionLabel] ?? ''
 
-/** The Pod for a node. Its name follows from the node and from the Pods there, so that a repeated create meets itself. */
-export function podFor(set: DaemonSet, revision: ControllerRevision, node: string, there: readonly Pod[]): Pod {
+/** Among a thousand nodes, one DaemonSet in thirty has two whose first names are the same. */
+function freeName(set: DaemonSet, seed: string, isTaken: (name: string) => boolean): string {
+  for (let attempt = 0; ; attempt++) {
+    const name = `${(set.metadata.name ?? '').slice(0, 57)}-${nameSuffix(attempt === 0 ? seed : `${seed} ${attempt}`, 5)}`
+    if (!isTaken(name)) return name
+  }
+}
+
+/**
+ * The Pod for a node. Its name follows from the node and from the Pods there, so that a repeated create meets itself. `isTaken` says
+ * whether a Pod for another node has a name.
+ */
+export function podFor(set: DaemonSet, revision: ControllerRevision, node: string, there: readonly Pod[], isTaken: (name: string) => boolean = () => false): Pod {
   const template = set.spec?.template
   const spec = template?.spec
   const known = there.map((pod) => pod.metadata.uid ?? '').sort().join(' ')
@@ -60,7 +71,7 @@ export function podFor(set: DaemonSet, revision: ControllerRevision, node: strin
   const nodeAffinity = { ...spec?.affinity?.nodeAffinity, requiredDuringSchedulingIgnoredDuringExecution: required }
   return {
     metadata: {
-      name: `${(set.metadata.name ?? '').slice(0, 57)}-${nameSuffix(`${set.metadata.uid} ${hashOf(revision)} ${node} ${known}`, 5)}`,
+      name: freeName(set, `${set.metadata.uid} ${hashOf(revision)} ${node} ${known}`, isTaken),
       namespace: set.metadata.namespace, generateName: `${set.metadata.name}-`,
       labels: { ...template?.metadata?.labels, [revisionLabel]: hashOf(revision), ...(generation === undefined ? {} : { 'pod-template-generation': generation }) },
       annotations: template?.metadata?.annotations, finalizers: template?.metadata?.finalizers,

@@ -11,7 +11,7 @@ import { controllerOf, controllerReference } from '../../objects/pods/owners.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { claimChildren } from '../adopt.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
-import { ownerKeys, watchChildren } from '../owner-keys.ts'
+import { ownerKeys, ownersIn, watchChildren } from '../owner-keys.ts'
 import { byOwner, ownedBy, ownerIndex } from '../ownership-index.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
 import { type DeploymentStep, type DeploymentView, planDeployment } from './plan.ts'
@@ -57,7 +57,7 @@ class DeploymentController implements Controller {
   }
 
   #ownersOf(set: ReplicaSet): readonly string[] {
-    return ownerKeys('Deployment', this.#deployments, set)
+    return ownerKeys('Deployment', ownersIn(this.#deployments), set)
   }
 
   async reconcile(key: string): Promise<WorkResult> {

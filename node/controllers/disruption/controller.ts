@@ -17,7 +17,7 @@ import { selects } from '../../objects/pods/label-match.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
-import { candidates } from '../label-index.ts'
+import { candidates, selecting } from '../label-index.ts'
 import { foreignScaleEveryMs } from '../limits.ts'
 import { readScale } from '../scales.ts'
 import { asksOwners, planDisruption } from './plan.ts'
@@ -109,7 +109,7 @@ export function disruptionController(deps: ControllerDeps): Controller {
       const owner = `${kind}/${metadata.name}`
       for (const key of budgets.cache.inNamespace(metadata.namespace).map(keyOf)) if (askedOwners.get(key)?.has(owner) === true) sink.add(key)
     }
-    const consider = (pod: Pod): void => budgets.cache.inNamespace(pod.metadata.namespace)
+    const consider = (pod: Pod): void => selecting(budgets, ({ spec }) => spec?.selector?.matchLabels, pod)
       .filter((budget) => selects(budget.spec?.selector, pod.metadata.labels)).forEach((budget) => sink.add(keyOf(budget)))
     return together(
       budgets.onChange(({ object }) => sink.add(keyOf(object))),

@@ -8,25 +8,17 @@ import type { ApiObject } from '../../client/types.ts'
 import type { Pod, Service } from '../../objects/generated/core-v1.ts'
 import { containsLabels } from '../../objects/pods/label-match.ts'
 import type { KeySink } from '../controller.ts'
-import { candidates, labelIndex, placesOf } from '../label-index.ts'
+import { candidates, selecting } from '../label-index.ts'
 import { hasDerivedEndpoints } from './addresses.ts'
 
 /** What is used of informers. */
 export type Followed<T extends ApiObject> = Pick<Informer<T>, 'addIndex' | 'cache' | 'onChange'>
 
-/** A Service is filed under one label that it asks for: the one with the longest value, which few others share. */
-function placeOfService(service: Service): readonly string[] {
-  if (!hasDerivedEndpoints(service)) return []
-  const [rarest] = Object.entries(service.spec?.selector ?? {}).sort(([, a], [, b]) => b.length - a.length)
-  return rarest === undefined ? [] : placesOf(service, Object.fromEntries([rarest]))
-}
-
 /** Adds the keys of Services that a change of a Service or Pod concerns. */
 export function watchServicesAndPods(services: Followed<Service>, pods: Followed<Pod>, sink: KeySink): () => void {
-  services.addIndex(labelIndex, placeOfService)
   const addSelecting = (pod: Pod): void => {
-    for (const place of placesOf(pod, pod.metadata.labels)) {
-      for (const service of services.cache.byIndex(labelIndex, place)) if (selectsPod(service, pod)) sink.add(keyOf(service))
+    for (const service of selecting(services, ({ spec }) => spec?.selector, pod)) {
+      if (hasDerivedEndpoints(service) && selectsPod(service, pod)) sink.add(keyOf(service))
     }
   }
   let isBegun = false

@@ -2,7 +2,7 @@
 // not ready and are evicted by their tolerations; what must be unique only when the leader says that the node's lease is over.
 // It never acts on suspicion, and holds evictions back when many die at once.
 // When a node is back, its kubelet reports Ready again and the taints go; Pods are not moved back.
-import type { MembershipView, TakeoverView } from '../../base/views.ts'
+import type { MembershipView, MemberView, TakeoverView } from '../../base/views.ts'
 import type { WorkResult } from '../../base/work-queue.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
@@ -22,6 +22,8 @@ import { TaintTimes } from './taint-times.ts'
 
 const leaseNamespace = 'kube-node-lease'
 const nodeIndex = 'node'
+
+const drivesAway = (node: Node): boolean => node.spec?.taints?.some(({ effect }) => effect === 'NoExecute') === true
 
 /** The node lifecycle controller. Keys are nodes. */
 export function nodeLifecycleController(deps: ControllerDeps): Controller {
@@ -43,6 +45,7 @@ class NodeLifecycleController implements Controller {
   readonly #outages: Outages
   /** When a lease's renewal was first seen here; leases count only for nodes that are no members. */
   readonly #renewals = new Map<string, { readonly renewTime: string; readonly seenMs: number }>()
+  #members: { readonly all: readonly MemberView[]; readonly byName: ReadonlyMap<string, readonly MemberView[]> } | undefined
 
   constructor(deps: ControllerDeps) {
     this.#deps = deps
@@ -60,13 +63,29 @@ class NodeLifecycleController implements Controller {
   }
 
   watch(sink: KeySink): () => void {
+    const addUnlessWell = (node: Node): void => {
+      if (!this.#isWell(node)) sink.add(node.metadata.name ?? '')
+    }
     return together(
       this.#nodes.onChange(({ object }) => sink.add(object.metadata.name ?? '')),
       this.#pods.onChange(({ kind, object }) => {
-        if (kind !== 'deleted' && object.spec?.nodeName !== undefined) sink.add(object.spec.nodeName)
+        const node = kind === 'deleted' ? undefined : this.#nodes.cache.get(object.spec?.nodeName ?? '')
+        if (node !== undefined) addUnlessWell(node)
       }),
-      this.#membership.onChange(() => this.#nodes.cache.keys().forEach((name) => sink.add(name))),
+      this.#membership.onChange(() => this.#nodes.cache.list().forEach(addUnlessWell)),
     )
+  }
+
+  #memberOf(name: string): MemberView | undefined {
+    const all = this.#membership.members()
+    if (this.#members?.all !== all) this.#members = { all, byName: Map.groupBy(all, (member) => member.name) }
+    return memberOf(name, this.#members.byName.get(name) ?? [])
+  }
+
+  /** Nothing is to be done about the Pods of such a node, whatever happens to them or to other nodes. */
+  #isWell(node: Node): boolean {
+    const member = this.#memberOf(node.metadata.name ?? '')
+    return member !== undefined && healthOf(member) === 'alive' && !drivesAway(node)
   }
 
   async reconcile(key: string): Promise<WorkResult> {
@@ -76,7 +95,7 @@ class NodeLifecycleController implements Controller {
       this.#taintTimes.forget(key)
       return settled
     }
-    const member = memberOf(key, this.#membership.members())
+    const member = this.#memberOf(key)
     const byLease = member === undefined ? this.#healthByLease(key, node) : undefined
     const health = member === undefined ? (byLease?.health ?? 'alive') : healthOf(member)
     // Asked at the same time: a machine that is gone takes long not to answer.
@@ -137,8 +156,7 @@ class NodeLifecycleController implements Controller {
 
   /** Answers in how many milliseconds the next Pod must leave, if one must. */
   async #treatPods(node: Node, health: NodeHealth, isOutage: boolean): Promise<number | undefined> {
-    const hasToLeave = (node.spec?.taints ?? []).some((taint) => taint.effect === 'NoExecute')
-    if (health === 'alive' && !hasToLeave) return undefined
+    if (health === 'alive' && !drivesAway(node)) return undefined
     const all = this.#podsOn(node)
     const unique = all.filter((pod) => this.#isUnique(pod))
     // While only the daemon is down all others run on, answer, and wait for it.

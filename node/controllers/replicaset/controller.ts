@@ -17,6 +17,7 @@ import { controllerOf, controllerReference } from '../../objects/pods/owners.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { claimChildren } from '../adopt.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
+import { selecting } from '../label-index.ts'
 import { ownerKeys, watchChildren } from '../owner-keys.ts'
 import { byOwner, ownerIndex, ownedBy, relatedPerNode } from '../ownership-index.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
@@ -72,7 +73,8 @@ export class ReplicaSetController<T extends ApiObject> implements Controller {
 
   #ownersOf(pod: Pod): readonly string[] {
     const { type, asSet } = this.#kind
-    return ownerKeys(type.kind, { cache: { inNamespace: (namespace) => this.#sets.cache.inNamespace(namespace).map(asSet) } }, pod)
+    const requiredOf = (object: T) => asSet(object).spec?.selector.matchLabels
+    return ownerKeys(type.kind, (orphan) => selecting(this.#sets, requiredOf, orphan).map(asSet), pod)
   }
 
   async reconcile(key: string, signal: AbortSignal): Promise<WorkResult> {

@@ -11,7 +11,7 @@ import type { ControllerRevision, StatefulSet, StatefulSetStatus } from '../../o
 import type { PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
 import { claimChildren } from '../adopt.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
-import { ownerKeys, watchChildren } from '../owner-keys.ts'
+import { ownerKeys, ownersIn, watchChildren } from '../owner-keys.ts'
 import { byOwner, ownerIndex } from '../ownership-index.ts'
 import { forgetRevisions, writeRevision } from '../revision-writer.ts'
 import { planRevision, surplusRevisions } from '../revisions.ts'
@@ -66,7 +66,7 @@ class StatefulSetController implements Controller {
   }
 
   #ownersOf(pod: Pod): readonly string[] {
-    return ownerKeys('StatefulSet', this.#sets, pod, (set, one) => ordinalOf(set, one) !== undefined)
+    return ownerKeys('StatefulSet', ownersIn(this.#sets), pod, (set, one) => ordinalOf(set, one) !== undefined)
   }
 
   async reconcile(key: string): Promise<WorkResult> {

@@ -4,7 +4,7 @@ import { silentLogger } from '../../../node/base/logger.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { Informers } from '../../../node/client/informers.ts'
 import { pods, replicaSets } from '../../../node/client/resource-types.ts'
-import { ownerKeys, watchChildren } from '../../../node/controllers/owner-keys.ts'
+import { ownerKeys, ownersIn, watchChildren } from '../../../node/controllers/owner-keys.ts'
 import type { ReplicaSet } from '../../../node/objects/generated/apps-v1.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 import { FakeApi, settle } from '../../support/fake-api.ts'
@@ -34,7 +34,7 @@ describe('controllers / owner keys', () => {
     await informers.whenSynced()
   })
   afterEach(() => informers.stop())
-  const keysOf = (child: Pod): readonly string[] => ownerKeys('ReplicaSet', informers.of(replicaSets), child)
+  const keysOf = (child: Pod): readonly string[] => ownerKeys('ReplicaSet', ownersIn(informers.of(replicaSets)), child)
 
   it('a child with a controller is that one\'s, whatever its labels', () => {
     deepEqual(keysOf(pod('a', { app: 'web' }, { kind: 'ReplicaSet', name: 'gone' })), ['default/gone'])
@@ -44,7 +44,7 @@ describe('controllers / owner keys', () => {
   it('an orphan may be adopted by those of its namespace that select it, also without labels', () => {
     deepEqual(keysOf(pod('a', { app: 'web' })), ['default/web'])
     deepEqual(keysOf(pod('a', undefined)), ['default/unlabelled'])
-    deepEqual(ownerKeys('ReplicaSet', informers.of(replicaSets), pod('a', { app: 'web' }), () => false), [])
+    deepEqual(ownerKeys('ReplicaSet', ownersIn(informers.of(replicaSets)), pod('a', { app: 'web' }), () => false), [])
   })
 
   it('a change is told to the owners of before and of now', async () => {

@@ -1,6 +1,9 @@
 // A DaemonSet on the fake API with all other controllers and the scheduler: on every node, on new ones, through an update, away.
 // Single decisions are tested beside their plans.
 import assert from 'node:assert/strict'
+import { createClient } from '../../../../node/client/client.ts'
+import { controllerRevisions } from '../../../../node/client/resource-types.ts'
+import { podFor } from '../../../../node/controllers/daemonset/placement.ts'
 import type { DaemonSet } from '../../../../node/objects/generated/apps-v1.ts'
 import { ControlPlane } from '../../../support/control-plane.ts'
 
@@ -28,6 +31,28 @@ describe('controllers / daemonset', () => {
     await plane.api.send({ method: 'DELETE', path: `${path}/log`, body: { propagationPolicy: 'Background' } })
     for (let round = 0; round < 4; round++) await plane.runKubelets()
     assert.deepEqual(places(), [])
+    await plane.stop()
+  })
+
+  it('runs on two nodes for which it would choose the same name', async () => {
+    const plane = new ControlPlane()
+    await plane.start()
+    plane.api.put(path, { metadata: { name: 'log', namespace: 'default' }, spec: { selector: { matchLabels: { app: 'log' } }, template: template('i:1') } } as never)
+    await plane.run()
+    const set = plane.api.get<DaemonSet>(`${path}/log`)
+    const [revision] = (await createClient(plane.api).resource(controllerRevisions).list()).items
+    assert.ok(set !== undefined && revision !== undefined)
+    const byName = new Map<string | undefined, string>()
+    const twins: string[] = []
+    for (let number = 0; twins.length === 0; number++) {
+      const { name } = podFor(set, revision, `shop-${number}`, []).metadata
+      const other = byName.get(name)
+      if (other !== undefined) twins.push(other, `shop-${number}`)
+      byName.set(name, `shop-${number}`)
+    }
+    for (const name of twins) plane.addNode(name)
+    await plane.runKubelets()
+    assert.deepEqual(plane.pods().map((pod) => pod.spec?.nodeName).sort(), twins.sort())
     await plane.stop()
   })
 

@@ -40,6 +40,7 @@ describe('controllers / node lifecycle / controller', () => {
       const bare: Pod = { metadata: { name: 'bare' }, spec: { nodeName: 'n1', containers: [{ name: 'main', image: 'nginx' }] } }
       plane.api.put('/api/v1/namespaces/default/pods', bare)
       plane.api.change('/api/v1/nodes/n1', (node: Node) => ({ ...node, status: { ...node.status, conditions: [...node.status?.conditions ?? [], ...conditions] } }))
+      await plane.run()
       plane.membership.set('n1', 'dead')
       await wait(5_000)
       await wait(3_600_000)
@@ -114,6 +115,7 @@ describe('controllers / node lifecycle / controller', () => {
 
   it('leaves Pods where only the daemon is down, for a minute, and replaces them at once when the machine falls silent', async () => {
     plane.api.change('/api/v1/nodes/n1', (node: Node) => ({ ...node, status: { ...node.status, addresses: [{ type: 'InternalIP', address: '10.0.0.1' }], daemonEndpoints: { kubeletEndpoint: { Port: 10250 } } } }))
+    await plane.run()
     const web = (): Pod | undefined => plane.pods().find((pod) => pod.metadata.name?.startsWith('web-'))
     const isReady = (pod: Pod | undefined): boolean => pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true
     plane.refusing.add('10.0.0.1')
@@ -135,6 +137,7 @@ describe('controllers / node lifecycle / controller', () => {
 
   it('says that it is not ready before the machine has been given time to answer', async () => {
     plane.api.change('/api/v1/nodes/n1', (node: Node) => ({ ...node, status: { ...node.status, addresses: [{ type: 'InternalIP', address: '10.0.0.1' }], daemonEndpoints: { kubeletEndpoint: { Port: 10250 } } } }))
+    await plane.run()
     const answer = Promise.withResolvers<void>()
     plane.signOfLife = answer.promise
     plane.membership.set('n1', 'dead')
