@@ -1,7 +1,7 @@
 // Where a Node is: the address under which other machines reach it, and its zone.
 import { isIn, isPublic } from '../../protocol/paths/endpoints.ts'
 import type { Node } from './generated/core-v1.ts'
-import { withoutGuests } from './guest-nodes.ts'
+import { holdsState, withoutGuests } from './guest-nodes.ts'
 
 /** The first InternalIP of the Node's status; undefined while it has none. */
 export const internalAddress = (node: Node | undefined): string | undefined => node?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address
@@ -30,9 +30,19 @@ export function strangersTo(address: string, nodes: readonly Node[]): readonly s
 /** Whether a Node in the tunnel is reached from the Internet. */
 const isOnInternet = (node: Node): boolean => outerAddress(node) !== internalAddress(node) && isPublic(outerAddress(node) ?? '')
 
-/** The addresses of the nodes that are Ready and serve whoever comes from outside, in a fixed order. If some are public, those of homes are left out. */
+/** Followers add their addresses to a list only up to this length: it stands in every Ingress and Gateway, and goes into DNS. */
+const listedAddressesMost = 32
+
+const addressesOf = (nodes: readonly Node[]): readonly string[] => [...new Set(nodes.flatMap((node) => outerAddress(node) ?? []))].sort()
+
+/**
+ * The addresses of the nodes that are Ready and serve whoever comes from outside, in a fixed order. If some are public, those of homes are
+ * left out; in a large cluster also most of those that do not hold the state.
+ */
 export function readyAddresses(nodes: readonly Node[]): readonly string[] {
   const full = withoutGuests(nodes)
   const ready = (full.some(isOnInternet) ? full.filter(isOnInternet) : full).filter((node) => node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true)
-  return [...new Set(ready.flatMap((node) => outerAddress(node) ?? []))].sort()
+  const ofHolders = addressesOf(ready.filter(({ metadata }) => holdsState(metadata.labels)))
+  const others = addressesOf(ready).filter((address) => !ofHolders.includes(address))
+  return [...ofHolders, ...others.slice(0, Math.max(0, listedAddressesMost - ofHolders.length))].sort()
 }
