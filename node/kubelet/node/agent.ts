@@ -4,6 +4,7 @@ import { afterAbout, type Clock, microTimestamp, type Timer } from '../../base/c
 import type { Logger } from '../../base/logger.ts'
 import type { Client } from '../../client/client.ts'
 import { ifAlreadyExists, ifNotFound, isNotFound } from '../../client/errors.ts'
+import { versionOf } from '../../client/object-cache.ts'
 import { leases, nodes } from '../../client/resource-types.ts'
 import type { Lease } from '../../objects/generated/coordination-v1.ts'
 import type { Node, NodeStatus } from '../../objects/generated/core-v1.ts'
@@ -11,19 +12,24 @@ import type { DeviceAmounts } from '../devices/stock.ts'
 import { runtimeError } from '../errors.ts'
 import type { NodePressure } from '../eviction/pressure.ts'
 import type { Images } from '../images/images.ts'
-import { leaseAgainMs, leaseDurationSeconds, leaseRenewMs, nodeImagesMs, nodeStatusCheckMs, nodeStatusDroppedMs, nodeStatusReportMs, unreadyGraceMs } from '../limits.ts'
+import { leaseAgainMs, nodeImagesMs, nodeStatusCheckMs, nodeStatusDroppedMs, unreadyGraceMs } from '../limits.ts'
 import type { Machine } from '../machine.ts'
 import type { Runtime, RuntimeHealth } from '../runtime/types.ts'
-import type { KubeletOptions, NodePlace } from '../types.ts'
+import type { NodePlace } from '../types.ts'
+import { leaseSecondsAmong, reportEveryMs, untilRenewalMs } from './heartbeats.ts'
 import { newNode, nodeAnnotations, nodeAllocatable, nodeLabels, nodeStatus, nodeStatusChanged, nodeStatusPatch, placeMetadata } from './node-status.ts'
-import type { NodeFacts } from './node-status.ts'
+import type { NodeFacts, NodeOptions } from './node-status.ts'
 
 export interface AgentDeps {
   readonly client: Client
   readonly clock: Clock
   readonly logger: Logger
-  readonly runtime: Runtime
-  readonly images: Images
+  readonly runtime: Pick<Runtime, 'status' | 'version'>
+  readonly images: Pick<Images, 'list'>
+  /** How many machines the cluster has; few when absent. */
+  readonly machines?: () => number
+  /** The Node as a watch shows it. While that is as it should be, the API is not asked. */
+  readonly node?: () => Node | undefined
   readonly networkReady: () => boolean
   readonly place?: () => NodePlace
   /** Adds what only the daemon knows of the machine. */
@@ -42,17 +48,14 @@ const impatientMs = 500
 /** Wait before it is written again at once: what changes all the time must not keep all peers busy. */
 const hurriedMs = 200
 
-/** All machines renew their leases at the same moments by their wall clocks. So the writes travel together, and wake every peer once. */
-export const untilRenewalMs = (wallMs: number): number => leaseAgainMs + leaseRenewMs - ((wallMs + leaseAgainMs) % leaseRenewMs)
-
 export class NodeAgent {
   readonly #deps: AgentDeps
-  readonly #options: KubeletOptions
+  readonly #options: NodeOptions
   #machine: Machine | undefined
   #kubeletPort = 0
   #reportedMs = 0
   /** The last write, and what the API made of it. */
-  #written: { readonly sent: NodeStatus; readonly stored: NodeStatus } | undefined
+  #written: { readonly sent: NodeStatus; readonly stored: NodeStatus; readonly version: number } | undefined
   #statusTimer: Timer | undefined
   #leaseTimer: Timer | undefined
   #running: Promise<unknown> = Promise.resolve()
@@ -67,7 +70,7 @@ export class NodeAgent {
     version: { name: 'containerd', version: 'unknown' }, images: [], handlers: [], hasGroupsPolicy: false,
   }
 
-  constructor(deps: AgentDeps, options: KubeletOptions) {
+  constructor(deps: AgentDeps, options: NodeOptions) {
     this.#deps = deps
     this.#options = options
   }
@@ -170,25 +173,45 @@ export class NodeAgent {
     if (machine === undefined) return false
     const facts = await this.#facts(machine)
     const client = this.#deps.client.resource(nodes)
-    const old = await this.#read()
-    const own = nodeStatus(this.#options, facts, old?.status)
-    const status = this.#deps.amendNode?.(own, old?.status) ?? own
+    const old = this.#watchedIfSettled(facts) ?? await this.#read()
+    const status = this.#statusOf(facts, old)
     const isReady = facts.runtime.ready && facts.runtime.networkReady
     if (old === undefined) {
       await client.create(newNode(this.#options, machine, status)).catch(ifAlreadyExists(undefined))
       return false
     }
-    await this.#label(old, machine, facts.place)
+    const metadata = this.#missingMetadata(old, facts)
+    if (metadata !== undefined) await client.patch(this.#options.nodeName, undefined, { metadata })
     if (!isReady && this.#mayRecover(old, facts.nowMs)) return false
     if (isReady) this.#unreadySinceMs = undefined
-    const isDue = facts.nowMs - this.#reportedMs >= nodeStatusReportMs
-    if (isDue || (nodeStatusChanged(old.status, status) && !this.#wasJustDropped(old, status, facts.nowMs))) {
+    if (this.#isDue(facts) || (nodeStatusChanged(old.status, status) && !this.#wasJustDropped(old, status, facts.nowMs))) {
       const answer = await client.patch(this.#options.nodeName, undefined, nodeStatusPatch(status, old.status), { subresource: 'status' })
-      this.#written = { sent: status, stored: answer.status ?? {} }
+      this.#written = { sent: status, stored: answer.status ?? {}, version: versionOf(answer) }
       this.#reportedMs = facts.nowMs
     }
     this.#warned = false
     return isReady
+  }
+
+  #statusOf(facts: NodeFacts, old: Node | undefined): NodeStatus {
+    const own = nodeStatus(this.#options, facts, old?.status)
+    return this.#deps.amendNode?.(own, old?.status) ?? own
+  }
+
+  #isDue({ nowMs }: NodeFacts): boolean {
+    return nowMs - this.#reportedMs >= reportEveryMs(this.#options.nodeName, this.#machines)
+  }
+
+  get #machines(): number {
+    return this.#deps.machines?.() ?? 1
+  }
+
+  /** The watched Node if it leaves nothing to write. A write goes by a fresh read, as the watch may lag. */
+  #watchedIfSettled(facts: NodeFacts): Node | undefined {
+    const node = this.#deps.node?.()
+    if (node === undefined || this.#written === undefined || versionOf(node) < this.#written.version) return undefined
+    if (this.#isDue(facts) || this.#missingMetadata(node, facts) !== undefined) return undefined
+    return nodeStatusChanged(node.status, this.#statusOf(facts, node)) ? undefined : node
   }
 
   /** While a cluster is upgraded, its API drops the fields that are new: it is not told the same with every look. */
@@ -211,28 +234,31 @@ export class NodeAgent {
     return this.#deps.client.transport.send({ method: 'GET', path, query: { resourceVersion: '0' } }).then((answer) => answer as Node, ifNotFound(undefined))
   }
 
-  async #label(node: Node, machine: Machine, place: NodePlace | undefined): Promise<void> {
+  /** The patch of its labels and annotations, if it lacks any. */
+  #missingMetadata(node: Node, { machine, place }: NodeFacts): object | undefined {
     const placed = placeMetadata(node, place)
     const labels = { ...nodeLabels(this.#options, machine), ...placed.labels }
     const annotations = { ...nodeAnnotations(this.#options), ...placed.annotations }
     const isMissing = Object.entries(labels).some(([name, value]) => (node.metadata.labels?.[name] ?? null) !== value)
       || Object.entries(annotations).some(([name, value]) => (node.metadata.annotations?.[name] ?? null) !== value)
-    if (isMissing) await this.#deps.client.resource(nodes).patch(this.#options.nodeName, undefined, { metadata: { labels, annotations } })
+    return isMissing ? { labels, annotations } : undefined
   }
 
   #lease(): void {
-    const work = this.#renewLease().catch((error: unknown) => {
+    const machines = this.#machines
+    const work = this.#renewLease(leaseSecondsAmong(machines)).catch((error: unknown) => {
       this.#deps.logger.debug('the Node lease could not be renewed', { error })
       return false
     })
     void work.then((isRenewed) => {
       const { clock } = this.#deps
-      if (!this.#stopped) this.#leaseTimer = clock.after(isRenewed ? untilRenewalMs(clock.wallMs()) : leaseAgainMs, () => this.#lease())
+      const delayMs = isRenewed ? untilRenewalMs(this.#options.nodeName, machines, clock.wallMs()) : leaseAgainMs
+      if (!this.#stopped) this.#leaseTimer = clock.after(delayMs, () => this.#lease())
     })
   }
 
   /** False as long as there is no Node: the lease goes with it. */
-  async #renewLease(): Promise<boolean> {
+  async #renewLease(leaseDurationSeconds: number): Promise<boolean> {
     const client = this.#deps.client.resource(leases)
     const name = this.#options.nodeName
     const spec = { holderIdentity: name, leaseDurationSeconds, renewTime: microTimestamp(this.#deps.clock.wallMs()) }

@@ -5,13 +5,16 @@ import { volumesDirectory } from '../../objects/volumes/annotations.ts'
 import type { ContainerImage, Node, NodeCondition, NodeStatus } from '../../objects/generated/core-v1.ts'
 import { declaredFeatures, type Platform, usableHandlers } from '../abilities.ts'
 import type { DeviceAmounts } from '../devices/stock.ts'
-import { allocatableOf, kibibytes } from '../eviction/allocatable.ts'
+import { allocatableOf, kibibytes, type ReserveOptions } from '../eviction/allocatable.ts'
 import { conditionWords, type Pressures, type PressureType, pressureTypes } from '../eviction/signals.ts'
 import { nodeImageNames, nodeImages, podsPerNode } from '../limits.ts'
 import type { Machine } from '../machine.ts'
 import type { RuntimeHandler, RuntimeImage } from '../runtime/types.ts'
 import { networksAnnotation, zoneAnnotation, zoneLabel, zoneOf } from '../../objects/node-address.ts'
 import type { KubeletOptions, NodePlace } from '../types.ts'
+
+/** What of the kubelet's options shows in its Node. */
+export type NodeOptions = ReserveOptions & Pick<KubeletOptions, 'nodeName' | 'addresses' | 'labels' | 'capacity' | 'rootless' | 'version' | 'volumesDirectory'>
 
 export interface NodeFacts {
   readonly machine: Machine
@@ -30,7 +33,7 @@ export interface NodeFacts {
 type Verdict = Pick<NodeCondition, 'type' | 'status' | 'reason' | 'message'>
 
 /** The labels that every kubelet sets; null for those that it takes away. */
-export function nodeLabels(options: KubeletOptions, machine: Machine): { readonly [name: string]: string | null } {
+export function nodeLabels(options: NodeOptions, machine: Machine): { readonly [name: string]: string | null } {
   return {
     'kubernetes.io/hostname': options.nodeName,
     'kubernetes.io/os': 'linux',
@@ -44,7 +47,7 @@ export function nodeLabels(options: KubeletOptions, machine: Machine): { readonl
 const present = (labels: { readonly [name: string]: string | null }): { readonly [name: string]: string } =>
   Object.fromEntries(Object.entries(labels).flatMap(([name, value]) => (value === null ? [] : [[name, value]])))
 
-function capacity(options: KubeletOptions, facts: Pick<NodeFacts, 'machine'> & { readonly diskBytes: number }): { readonly [name: string]: string } {
+function capacity(options: NodeOptions, facts: Pick<NodeFacts, 'machine'> & { readonly diskBytes: number }): { readonly [name: string]: string } {
   return {
     cpu: String(facts.machine.processors),
     memory: kibibytes(facts.machine.memoryBytes),
@@ -57,7 +60,7 @@ function capacity(options: KubeletOptions, facts: Pick<NodeFacts, 'machine'> & {
 }
 
 /** What people must know of limits here, where they hold only in part. */
-function unbounded(options: KubeletOptions, { cgroups }: Machine): string {
+function unbounded(options: NodeOptions, { cgroups }: Machine): string {
   if (options.rootless) return '; without root, limits are not enforced'
   if (!cgroups.controllers.has('memory')) return '; memory limits are not enforced: the kernel was started without them (add cgroup_enable=memory to its command line)'
   return cgroups.controllers.has('pids') ? '' : '; the processes of Pods are not limited: this machine has no pids controller'
@@ -71,7 +74,7 @@ function pressureVerdict(type: PressureType, pressures: Pressures): Verdict {
   return { type, status: 'True', reason: `Kubelet${short.state}`, message: `${short.message}: ${cause}` }
 }
 
-function conditions(options: KubeletOptions, facts: NodeFacts, old: readonly NodeCondition[]): readonly NodeCondition[] {
+function conditions(options: NodeOptions, facts: NodeFacts, old: readonly NodeCondition[]): readonly NodeCondition[] {
   const { runtime } = facts
   const isReady = runtime.ready && runtime.networkReady
   const notReady = runtime.ready
@@ -94,12 +97,12 @@ const imageList = (images: readonly RuntimeImage[]): readonly ContainerImage[] =
     .map((each) => ({ names: [...each.digests, ...each.tags].slice(0, nodeImageNames), sizeBytes: each.sizeBytes }))
 
 /** What Pods may take together. */
-export function nodeAllocatable(options: KubeletOptions, machine: Machine, diskBytes: number): { readonly [name: string]: string } {
+export function nodeAllocatable(options: NodeOptions, machine: Machine, diskBytes: number): { readonly [name: string]: string } {
   return { ...capacity(options, { machine, diskBytes }), ...allocatableOf({ ...machine, diskBytes }, options), ...options.capacity }
 }
 
 /** The whole status; conditions and resources of others are kept, transition times move with the status only. */
-export function nodeStatus(options: KubeletOptions, facts: NodeFacts, old: NodeStatus | undefined): NodeStatus {
+export function nodeStatus(options: NodeOptions, facts: NodeFacts, old: NodeStatus | undefined): NodeStatus {
   const { machine, runtime } = facts
   const platform: Platform = { ...facts, kernel: machine.kernel, rootless: options.rootless }
   // What others advertise in the capacity, Pods may take like the rest (Kubernetes documentation, Advertise Extended Resources for a Node).
@@ -139,7 +142,7 @@ export function nodeStatusPatch(status: NodeStatus, old: NodeStatus | undefined)
 }
 
 /** The annotations that every kubelet sets. */
-export const nodeAnnotations = (options: KubeletOptions): { readonly [name: string]: string } => ({ [volumesDirectory]: options.volumesDirectory })
+export const nodeAnnotations = (options: NodeOptions): { readonly [name: string]: string } => ({ [volumesDirectory]: options.volumesDirectory })
 
 /** The label and the annotations that say where the machine is; null takes one away. A zone that people have set stays. */
 export function placeMetadata(node: Node, place: NodePlace | undefined): { readonly [field in 'labels' | 'annotations']: { readonly [name: string]: string | null } } {
@@ -152,7 +155,7 @@ export function placeMetadata(node: Node, place: NodePlace | undefined): { reado
 }
 
 /** The Node as it is first registered. */
-export const newNode = (options: KubeletOptions, machine: Machine, status: NodeStatus): Node => ({
+export const newNode = (options: NodeOptions, machine: Machine, status: NodeStatus): Node => ({
   apiVersion: 'v1',
   kind: 'Node',
   metadata: { name: options.nodeName, labels: present(nodeLabels(options, machine)), annotations: nodeAnnotations(options) },

@@ -1,6 +1,5 @@
 // The Node object and its lease, kept on the fake API in manual time.
 import { deepEqual, equal } from 'node:assert/strict'
-import { untilRenewalMs } from '../../../../node/kubelet/node/agent.ts'
 import type { Node } from '../../../../node/objects/generated/core-v1.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { KubeletBench } from '../../../support/kubelet-bench.ts'
@@ -72,9 +71,6 @@ describe('kubelet / node / agent', () => {
       return (await bench.node())?.status?.declaredFeatures
     })
     equal((offeredMs[1] ?? 0) - (offeredMs[0] ?? 0) >= 20_000, true)
-  })
-  it('renews its lease at whole minutes, as all others do, and not twice if a timer rings early', () => {
-    deepEqual([60_050, 95_000, 119_999].map((wallMs) => wallMs + untilRenewalMs(wallMs)), [120_000, 120_000, 180_000])
   })
   it('lists the images for every third status, and reports a new one', async () => {
     await eventually('ready', async () => await ready() === 'True')
