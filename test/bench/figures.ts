@@ -44,12 +44,17 @@ export interface BenchOptions {
   readonly quick: boolean
   /** Folder of a running `shoal up` to measure; a fresh cluster otherwise. */
   readonly home: string | undefined
+  /** How many hollow machines the real cluster of `bench size` has. */
+  readonly machines?: number
 }
 
 /** Reads a benchmark's arguments; throws on an unknown one. */
 export function benchOptions(words: readonly string[]): BenchOptions {
-  const { values } = parseArgs({ args: [...words], options: { json: { type: 'boolean' }, quick: { type: 'boolean' }, home: { type: 'string' } } })
-  return { json: values.json === true, quick: values.quick === true, home: values.home }
+  const options = { json: { type: 'boolean' }, quick: { type: 'boolean' }, home: { type: 'string' }, machines: { type: 'string' } } as const
+  const { json = false, quick = false, home, machines } = parseArgs({ args: [...words], options }).values
+  if (machines === undefined) return { json, quick, home }
+  if (!/^[1-9]\d*$/.test(machines)) throw new Error(`--machines takes a number, not ${machines}`)
+  return { json, quick, home, machines: Number(machines) }
 }
 
 /** Whether the figure is outside its bound. What could not be measured is NaN, and missed. */

@@ -1,6 +1,6 @@
 // A cluster of many Nodes and Pods without machines: one API server on a state in memory, the daemon's own controllers and scheduler,
 // and kubelets that only say that their Pods run. One application is made in earnest, and every change that it took is kept; the
-// others are copies of it, as rows or as the same changes once more. What it costs is measured by size-loops.ts and size-copy.ts.
+// others are copies of it, as rows. What it costs is measured by size-works.ts.
 import { performance } from 'node:perf_hooks'
 import { timestamp } from '../../../node/base/clock.ts'
 import type { Startable } from '../../../node/base/lifecycle.ts'
@@ -34,8 +34,9 @@ const quietShare = 0.2
 const clock = systemClock()
 
 const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
-const nodeName = (number: number): string => `node-${String(number).padStart(3, '0')}`
+const nodeName = (number: number): string => `node-${String(number).padStart(4, '0')}`
 const nodeAddress = (number: number): string => `192.168.${number >> 8}.${number & 255}`
+const podAddress = (node: number, host: number): string => `10.${128 + (node >> 8)}.${node & 255}.${host}`
 
 /** A Pod as users write them. */
 const template = (labels: { readonly [name: string]: string }) => ({
@@ -57,7 +58,7 @@ export class LargeCluster {
   readonly api: ApiFixture
   readonly client: Client
   readonly informers: Informers
-  readonly nodeNames: readonly string[]
+  readonly nodeNames: string[] = []
   readonly #objects = new SharedObjects()
   readonly #events: EventRecorder
   readonly #started = new Set<string>()
@@ -68,18 +69,17 @@ export class LargeCluster {
   #rename: Renaming = (text) => text
   #copies = 0
 
-  private constructor(api: ApiFixture, nodeCount: number) {
+  private constructor(api: ApiFixture) {
     this.api = api
     this.client = createClient(api.transport())
-    this.nodeNames = Array.from({ length: nodeCount }, (_, number) => nodeName(number))
     this.informers = new Informers({ client: this.client, clock, logger: silentLogger, shared: this.#objects }, { fromLocalCopy: true })
     this.#events = createEventRecorder({ client: this.client, clock, random: seededRandom(2), logger: silentLogger, metrics: noMetrics }, 'kubelet', 'node')
   }
 
   /** Begins with Nodes and one application. */
   static async start(nodeCount: number): Promise<LargeCluster> {
-    const cluster = new LargeCluster(await ApiFixture.start(), nodeCount)
-    for (const number of cluster.nodeNames.keys()) await cluster.#addNode(number)
+    const cluster = new LargeCluster(await ApiFixture.start())
+    await cluster.grow(nodeCount)
     // What every peer follows; its kubelet sees its Pods so as well.
     for (const type of [nodes, pods, services, endpointSlices]) cluster.informers.of<never>(type as never)
     cluster.informers.of(pods).onChange(({ kind, object }) => {
@@ -101,22 +101,17 @@ export class LargeCluster {
     return this.informers.of(pods).cache.size
   }
 
-  /** Changes of the state that one application takes until all its Pods run. */
-  get changesPerApp(): number {
-    return this.#kept.length
-  }
-
-  /** Mean length of what such a change writes. */
-  get bytesPerChange(): number {
-    const lengths = this.#kept.flat().map((event) => (event.kind === 'put' ? event.value.value.length : 0))
-    return lengths.reduce((sum, length) => sum + length, 0) / Math.max(1, this.#kept.length)
+  /** Adds Nodes until there are so many, while no works run. */
+  async grow(nodeCount: number): Promise<void> {
+    while (this.nodeNames.length < nodeCount) await this.#addNode(this.nodeNames.length)
   }
 
   async #addNode(number: number): Promise<void> {
     const name = nodeName(number)
+    this.nodeNames.push(name)
     const amounts = { cpu: '64', memory: '256Gi', pods: '500' }
     const now = timestamp(clock.wallMs())
-    await this.client.resource(nodes).create({ metadata: { name, labels: { 'kubernetes.io/hostname': name } } })
+    await this.client.resource(nodes).create({ metadata: { name, labels: { 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': `zone-${number % 3}` } } })
     await this.client.resource(nodes).patch(name, undefined, {
       status: {
         addresses: [{ type: 'InternalIP', address: nodeAddress(number) }], capacity: amounts, allocatable: amounts,
@@ -128,7 +123,8 @@ export class LargeCluster {
   /** Controllers and scheduler, as on the peer that holds these works. */
   async startWorks(): Promise<void> {
     const sinceMs = 0
-    const membership: MembershipView = { members: () => this.nodeNames.map((name) => ({ name, peerId: name, state: 'alive', sinceMs })), onChange: () => () => undefined }
+    const members = this.nodeNames.map((name) => ({ name, peerId: name, state: 'alive', sinceMs }) as const)
+    const membership: MembershipView = { members: () => members, onChange: () => () => undefined }
     const works: WorksView = { epoch: () => 1, onChange: () => () => undefined, progress: () => undefined }
     const takeover: TakeoverView = { nodeIsOver: () => Promise.resolve(false), peerIsOver: () => Promise.resolve(false) }
     const deps = { clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1), membership, works, takeover, objects: this.#objects, transport: () => this.api.transport() }
@@ -171,7 +167,7 @@ export class LargeCluster {
     this.#started.add(uid)
     const [number, host] = [this.nodeNames.indexOf(node), this.#addresses.get(node) ?? 2]
     this.#addresses.set(node, host + 1)
-    const [ip, now] = [`10.244.${number}.${host}`, timestamp(clock.wallMs())]
+    const [ip, now] = [podAddress(number, host), timestamp(clock.wallMs())]
     const conditions = ['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled'].map((type) => ({ type, status: 'True', lastTransitionTime: now }))
     const containerStatuses = [{
       name: 'main', ready: true, started: true, restartCount: 0, image: 'registry.example/web:1.2.3', imageID: `sha256:${'ab'.repeat(32)}`, containerID: `containerd://${'cd'.repeat(32)}`,
@@ -196,7 +192,7 @@ export class LargeCluster {
     for (const name of places) words.set(nodeAddress(this.nodeNames.indexOf(name)), (copy) => nodeAddress(placeOf(name, copy)))
     for (const { status, spec } of own) {
       const host = Number(status?.podIP?.split('.')[3])
-      words.set(status?.podIP ?? '', (copy) => `10.244.${placeOf(spec?.nodeName ?? '', copy)}.${host + Math.floor((copy * places.length) / this.nodeNames.length)}`)
+      words.set(status?.podIP ?? '', (copy) => podAddress(placeOf(spec?.nodeName ?? '', copy), host + Math.floor((copy * places.length) / this.nodeNames.length)))
     }
     const pattern = new RegExp([...words.keys()].sort((a, b) => b.length - a.length).map((word) => word.replaceAll('.', '\\.')).join('|'), 'g')
     return (text, copy) => text.replace(pattern, (word) => words.get(word)?.(copy) ?? word)
@@ -227,12 +223,6 @@ export class LargeCluster {
   /** An entry of the log that writes this. */
   entryOf(index: number, writes: readonly Write[]): Entry {
     return { term: 1, index, timeMs: clock.wallMs(), body: { kind: 'command', proposal: { peer: 'one', counter: index }, command: encodeTransaction({ conditions: [], writes }) } }
-  }
-
-  /** The changes of one more application as other peers make them, in their order. */
-  next(): readonly (readonly Write[])[] {
-    const copy = ++this.#copies
-    return this.#kept.filter((events) => events.length > 0).map((events) => this.#copied(events, copy))
   }
 
   async stop(): Promise<void> {

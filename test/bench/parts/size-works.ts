@@ -6,14 +6,8 @@ import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
-import type { MembershipView } from '../../../node/base/views.ts'
 import { nodes as nodeType, pods as podType } from '../../../node/client/resource-types.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
-import { FlowsDriver } from '../../../node/network/proxy/flows-driver.ts'
-import { Frontends } from '../../../node/network/proxy/frontends.ts'
-import type { Rule } from '../../../node/network/proxy/model.ts'
-import { NftDriver } from '../../../node/network/proxy/nft-driver.ts'
-import { Proxy } from '../../../node/network/proxy/proxy.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { decide } from '../../../node/scheduler/cycle.ts'
 import { plugins } from '../../../node/scheduler/plugins/registry.ts'
@@ -21,13 +15,11 @@ import { Snapshot } from '../../../node/scheduler/snapshot.ts'
 import { openStore } from '../../../node/store/level-store.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { noVolumes } from '../../support/volume-fixtures.ts'
+import { median } from '../figures.ts'
 import { LargeCluster, podsPerApp } from './large-cluster.ts'
 
-export interface SizeOrder {
-  readonly nodes: number
-  /** Numbers of Pods, one after the other. */
-  readonly pods: readonly number[]
-}
+/** Numbers of Pods, one after the other. The Nodes grow with them. */
+export type SizeOrder = readonly number[]
 
 /** Times are those of the processor, in milliseconds, unless their name says otherwise. */
 export interface SizeSample {
@@ -35,8 +27,6 @@ export interface SizeSample {
   /** Of the main thread, after the collector. */
   readonly memoryMiB: number
   readonly memoryWithWorksMiB: number
-  /** All Pods, as the API server finds them. */
-  readonly listMs: number
   /** A peer takes over controllers and scheduler. */
   readonly takeoverMs: number
   /** Nothing else gets its turn meanwhile, by the clock. */
@@ -44,14 +34,10 @@ export interface SizeSample {
   /** For a new Pod, from its Deployment to its endpoints, on the peer that holds the works. */
   readonly podMs: number
   readonly decisionMs: number
-  /** For one change on any peer: state, history, watches, copies of objects and rules of Services. */
-  readonly changeMs: number
 }
 
 export interface SizeAnswer {
   readonly samples: readonly SizeSample[]
-  readonly changesPerPod: number
-  readonly bytesPerChange: number
   /** Of the largest state. */
   readonly snapshotMiB: number
   readonly snapshotMs: number
@@ -59,34 +45,14 @@ export interface SizeAnswer {
 }
 
 const clock = systemClock()
-const self = 'node-000'
 const mebibyte = 2 ** 20
-/** Applications that are made, and followed, to measure a Pod and a change. */
+const podsPerNode = 30
+/** Applications that are made at once to measure a Pod, and how often; the median counts. */
 const newApps = 10
+const rounds = 3
 const decisions = 100
 const eventShare = 0.2
 const rowsTogether = 500
-/** Turns of the loop after a change, so that each is followed by itself, as when others make them one at a time. */
-const turnsBetween = 5
-
-/** Finds out what of the rules is to be changed, and tells no kernel: `bench proxy` measures that. */
-class ThinkingDriver extends NftDriver {
-  readonly #known = new Frontends([])
-
-  override apply(rules: readonly Rule[]): Promise<void> {
-    this.#known.replace(rules)
-    return Promise.resolve()
-  }
-}
-
-/** No connection is tracked here. */
-class NoFlows extends FlowsDriver {
-  override targets(): Promise<readonly never[]> {
-    return Promise.resolve([])
-  }
-
-  override purge(): void {}
-}
 
 const busyMs = (): number => {
   const { user, system } = process.cpuUsage()
@@ -124,27 +90,19 @@ function decisionMs(cluster: LargeCluster): number {
   return (busyMs() - before) / decisions
 }
 
-/** What others change, one change after the other, with the rules of Services kept up to date. */
-async function changeMs(cluster: LargeCluster): Promise<number> {
-  const membership: MembershipView = { members: () => cluster.nodeNames.map((name) => ({ name, peerId: name, state: 'alive', sinceMs: 0 })), onChange: () => () => undefined }
-  const [driver, flows] = [new ThinkingDriver([], silentLogger), new NoFlows([], silentLogger)]
-  const proxy = new Proxy({ informers: cluster.informers, membership, driver, flows, clock, logger: silentLogger, metrics: noMetrics }, self)
-  await proxy.start()
-  const changes = Array.from({ length: newApps }, () => cluster.next()).flat()
-  const spent = await costOf(async () => {
-    for (const writes of changes) {
-      await cluster.api.agreed.commit({ conditions: [], writes })
-      for (let turn = 0; turn < turnsBetween; turn++) await new Promise((resolve) => setImmediate(resolve))
-    }
-  })
-  await proxy.stop()
-  return spent / changes.length
+async function costOfPod(cluster: LargeCluster, prefix: string): Promise<number> {
+  const costs: number[] = []
+  for (let round = 0; round < rounds; round++) {
+    const names = Array.from({ length: newApps }, (_, number) => `${prefix}-${round}-${number}`)
+    costs.push(await costOf(() => cluster.deploy(names)) / newApps / podsPerApp)
+  }
+  return median(costs)
 }
 
 async function sample(cluster: LargeCluster, pods: number): Promise<SizeSample> {
+  await cluster.grow(Math.ceil(pods / podsPerNode))
   await cluster.fill(pods, eventShare)
   const memoryMiB = usedMiB()
-  const listMs = await costOf(() => Promise.resolve(cluster.api.agreed.store.range('/registry/core/pods/').items.length))
   const turns = monitorEventLoopDelay({ resolution: 5 })
   turns.enable()
   // It measures from one of its ticks to the next, so it sees nothing before the first.
@@ -155,10 +113,9 @@ async function sample(cluster: LargeCluster, pods: number): Promise<SizeSample> 
   })
   turns.disable()
   const memoryWithWorksMiB = usedMiB()
-  const names = Array.from({ length: newApps }, (_, number) => `new-${pods}-${number}`)
-  const podMs = await costOf(() => cluster.deploy(names)) / newApps / podsPerApp
+  const podMs = await costOfPod(cluster, `new-${pods}`)
   await cluster.stopWorks()
-  return { pods, memoryMiB, memoryWithWorksMiB, listMs, takeoverMs, longestTurnMs: turns.max / 1e6, podMs, decisionMs: decisionMs(cluster), changeMs: await changeMs(cluster) }
+  return { pods, memoryMiB, memoryWithWorksMiB, takeoverMs, longestTurnMs: turns.max / 1e6, podMs, decisionMs: decisionMs(cluster) }
 }
 
 /** The whole state as a newcomer gets it, and as a peer finds it on its disk. */
@@ -191,9 +148,13 @@ async function stateOnItsWay(cluster: LargeCluster): Promise<Pick<SizeAnswer, 's
 
 // The other half of this benchmark wrote it.
 const order = JSON.parse(process.argv[2] ?? '') as SizeOrder
-const cluster = await LargeCluster.start(order.nodes)
+const cluster = await LargeCluster.start(Math.ceil(Math.min(...order) / podsPerNode))
+// Code that runs for the first time is slow, which would make the smallest cluster look costly, and the growth small.
+await cluster.startWorks()
+for (const prefix of ['warm', 'warmer']) await costOfPod(cluster, prefix)
+await cluster.stopWorks()
 const samples: SizeSample[] = []
-for (const pods of order.pods) samples.push(await sample(cluster, pods))
-const result: SizeAnswer = { samples, changesPerPod: cluster.changesPerApp / podsPerApp, bytesPerChange: cluster.bytesPerChange, ...await stateOnItsWay(cluster) }
+for (const pods of order) samples.push(await sample(cluster, pods))
+const result: SizeAnswer = { samples, ...await stateOnItsWay(cluster) }
 await cluster.stop()
 process.stdout.write(JSON.stringify(result), () => process.exit(0))

@@ -1,16 +1,16 @@
-// The rows of `bench size` about the main thread of a peer that holds the state, with Pods that no machine runs.
+// The rows of `bench size` about the main thread of a peer that holds the state, with Pods that no machine runs, 30 on each Node.
 import { join } from 'node:path'
 import { count, type Figure, ratio, shown } from '../../figures.ts'
 import { besideReference, referenced, type Referenced } from '../reference.ts'
 import type { SizeAnswer, SizeOrder } from '../size-works.ts'
 import { printedBy, runPart } from './part.ts'
 
-const bounds = { memoryMiB: 900, growth: 1.5 } as const
+const bounds = { memoryMiB: 900, growth: 2 } as const
 /** Of processor times, as ratios to the reference computation. */
-const ratios = { takeover: 1_100, turn: 160, pod: 2.5, decision: 0.4, change: 0.35, open: 1_200, snapshot: 900 } as const
+const ratios = { takeover: 1_650, turn: 240, pod: 2.5, decision: 0.4, open: 1_800, snapshot: 1_350 } as const
 const orders: { readonly full: SizeOrder; readonly quick: SizeOrder } = {
-  full: { nodes: 100, pods: [2_000, 20_000] },
-  quick: { nodes: 20, pods: [200, 2_000] },
+  full: [1_000, 30_000],
+  quick: [1_000, 4_000],
 }
 
 function podFigures({ result: { samples: [few, many], openMs, snapshotMs }, referenceMs }: Referenced<SizeAnswer>): readonly Figure[] {
@@ -25,7 +25,6 @@ function podFigures({ result: { samples: [few, many], openMs, snapshotMs }, refe
     ...time('one more Pod', many.podMs, ratios.pod),
     ratio(`${what}: times as much as with ${few.pods}`, many.podMs / few.podMs, { atMost: bounds.growth }),
     ...time('the scheduler chooses a Node', many.decisionMs, ratios.decision),
-    ...time('a peer follows one change', many.changeMs, ratios.change),
     ...time('the state is read from disk', openMs, ratios.open),
     ...time('the state is packed for a new peer', snapshotMs, ratios.snapshot),
   ]
