@@ -218,9 +218,11 @@ export class SizeTrial {
     for (const { id, engine, clock } of running) {
       const status = engine.status()
       if (status.leader !== leader.id || status.leaseUntilMs <= clock.bootMs()) return `${id} has no lease of ${leader.id}`
-      if (status.members.length < this.#machines.length) return `${id} knows ${status.members.length} members`
       const wrong = status.members.find(({ peer, state }) => state !== (runs.has(peer) ? 'alive' : 'dead'))
       if (wrong !== undefined) return `${id} sees ${wrong.peer} ${wrong.state}`
+      // Of a large cluster's members, those that are alive need not be listed.
+      const dead = status.members.filter(({ state }) => state === 'dead').length
+      if (dead + running.length < this.#machines.length) return `${id} knows of ${dead} deaths`
     }
     return undefined
   }
