@@ -11,7 +11,7 @@ import { noMetrics } from '../../../node/base/metrics.ts'
 import type { MembershipView } from '../../../node/base/views.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { Informers } from '../../../node/client/informers.ts'
-import type { ApiObject, ApiRequest, ApiWatchEvent, Transport } from '../../../node/client/types.ts'
+import type { ApiObject } from '../../../node/client/types.ts'
 import { FlowsDriver } from '../../../node/network/proxy/flows-driver.ts'
 import type { RulesChange } from '../../../node/network/proxy/frontends.ts'
 import type { Rule } from '../../../node/network/proxy/model.ts'
@@ -19,6 +19,7 @@ import { NftDriver } from '../../../node/network/proxy/nft-driver.ts'
 import { Proxy } from '../../../node/network/proxy/proxy.ts'
 import { elementsOf, wholeTable } from '../../../node/network/proxy/rules.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
+import { ToldApi } from '../../support/told-api.ts'
 import { median } from '../figures.ts'
 import { besideReference, type Referenced } from './reference.ts'
 
@@ -47,39 +48,6 @@ const families = [
 ] as const
 
 const ip = (...args: readonly string[]): void => void execFileSync('ip', args)
-
-/** Lists what it was given and tells of changes, as an API does. */
-class StandIn implements Transport {
-  readonly #lists: ReadonlyMap<string, readonly ApiObject[]>
-  readonly #told = new Map<string, (event: ApiWatchEvent) => void>()
-
-  constructor(lists: ReadonlyMap<string, readonly ApiObject[]>) {
-    this.#lists = lists
-  }
-
-  send({ path }: ApiRequest): Promise<unknown> {
-    return Promise.resolve({ metadata: { resourceVersion: '1' }, items: this.#lists.get(path.split('/').at(-1) ?? '') ?? [] })
-  }
-
-  tell(resource: string, object: ApiObject): void {
-    this.#told.get(resource)?.({ type: 'MODIFIED', object })
-  }
-
-  async *watch({ path }: ApiRequest, signal: AbortSignal): AsyncIterable<ApiWatchEvent> {
-    const waiting: ApiWatchEvent[] = []
-    let wake = (): void => undefined
-    this.#told.set(path.split('/').at(-1) ?? '', (event) => {
-      waiting.push(event)
-      wake()
-    })
-    signal.addEventListener('abort', () => wake(), { once: true })
-    while (!signal.aborted) {
-      const event = waiting.shift()
-      if (event !== undefined) yield event
-      else await new Promise<void>((resolve) => (wake = resolve))
-    }
-  }
-}
 
 /** Tells when rules are in force. */
 class TimedDriver extends NftDriver {
@@ -110,9 +78,9 @@ function slice(name: string, addresses: readonly string[], version: number): Api
 const endpointsOf = (number: number): readonly string[] => [2 * number, 2 * number + 1].map((one) => `10.244.${2 + (one >> 8)}.${one & 255}`)
 
 /** The proxy over so many Services besides the one that is connected to. */
-async function startProxy(count: number): Promise<{ readonly proxy: Proxy; readonly driver: TimedDriver; readonly api: StandIn; readonly loadMs: number; readonly stop: () => Promise<void> }> {
+async function startProxy(count: number): Promise<{ readonly proxy: Proxy; readonly driver: TimedDriver; readonly api: ToldApi; readonly loadMs: number; readonly stop: () => Promise<void> }> {
   const numbers = Array.from({ length: count }, (_, at) => at)
-  const api = new StandIn(new Map([
+  const api = new ToldApi(new Map([
     ['services', [service('web', webAddress), ...numbers.map((number) => service(`svc-${number}`, `10.97.${number >> 8}.${number & 255}`))]],
     ['endpointslices', [slice('web', [inside], 1), ...numbers.map((number) => slice(`svc-${number}`, endpointsOf(number), 1))]],
   ]))
@@ -170,7 +138,7 @@ async function connections(count: number): Promise<ConnectSamples> {
 }
 
 /** From the event of a changed EndpointSlice until the rules for it are in force. */
-async function changes(api: StandIn, driver: TimedDriver, count: number, services: number): Promise<readonly number[]> {
+async function changes(api: ToldApi, driver: TimedDriver, count: number, services: number): Promise<readonly number[]> {
   const samples: number[] = []
   for (let turn = 0; turn < count; turn++) {
     const number = (turn * 7_919) % services
