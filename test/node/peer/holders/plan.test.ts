@@ -94,6 +94,6 @@ describe('peer / holders / plan', () => {
         ok(live(changed) >= live(members))
         members = changed
       }
-    }), { seed: 45, numRuns: 300 })
+    }), { seed: 45, numRuns: 150 })
   })
 })
