@@ -172,6 +172,8 @@ export const joinTimeoutMs = 20_000
 
 /** Up to so many members a newcomer is told of all: their records fit into one frame beside its certificates. */
 export const welcomeMembersMost = 64
+/** Beyond that, of the holders and of so many followers that can relay. */
+export const welcomeRelaysMost = 8
 
 /** Whoever connects to join says so at once; silence for longer gives its place to others. */
 export const joinKnockTimeoutMs = 5_000

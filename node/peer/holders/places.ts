@@ -1,12 +1,18 @@
 // Whether a machine that is trusted from now on holds the state or follows, and the writes that give a member another role. Pure but for its reads.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { StoredRole } from '../../../protocol/base/roles.ts'
+import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import { sizeLevel } from '../../../protocol/message/limits.ts'
 import type { Condition, Write } from '../../../protocol/message/transaction.ts'
+import { isPublic } from '../../../protocol/paths/endpoints.ts'
 import type { StateReader } from '../../store/types.ts'
+import { hostsOf, outerAddresses } from '../addresses.ts'
 import type { ClusterKeys } from '../keys/cluster-keys.ts'
 import { dataKeyKeyOf, parseObject, peerKeyOf, peersPrefix, putJson, readPeers } from '../records.ts'
 import { agreedLevel } from '../writes/feature-levels.ts'
+
+/** Whether machines of other sites reach this one without help. */
+export const hasPublicAddress = (record: PeerRecord): boolean => hostsOf(outerAddresses(record)).some(isPublic)
 
 /** A role, and the conditions under which it is the right one for a machine that joins. */
 export interface Place {

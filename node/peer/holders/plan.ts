@@ -4,8 +4,7 @@
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { isFollower } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
-import { isPublic } from '../../../protocol/paths/endpoints.ts'
-import { hostsOf, outerAddresses } from '../addresses.ts'
+import { hasPublicAddress } from './places.ts'
 
 /** A member as the leader sees it. */
 export interface Candidate {
@@ -50,7 +49,7 @@ export function planHolders(view: HoldersView): HoldersStep | undefined {
   return spare.some(({ presence }) => presence === 'alive') ? undefined : { promote, why: 'a holder is lost' }
 }
 
-const isReachable = (record: PeerRecord): boolean => hostsOf(outerAddresses(record)).some(isPublic)
+const areHidden = (holders: readonly Candidate[]): boolean => !holders.some(({ record }) => hasPublicAddress(record))
 
 const sleeps = (record: PeerRecord): boolean => record.sleeps === true
 
@@ -70,20 +69,28 @@ function lowest(machines: readonly Candidate[], figuresOf: (machine: Candidate) 
   return ranked[0]?.machine
 }
 
-/** The follower that is to hold next: one that stays awake, of the zone with the fewest holders, with a public address, with the most memory. */
+/**
+ * The follower that is to hold next: one that stays awake, of the zone with the fewest holders, with a public address, with the most memory.
+ * Machines join at holders, so a public address counts before the zone while no holder has one.
+ */
 function successor(followers: readonly Candidate[], holders: readonly Candidate[]): Candidate | undefined {
   const crowd = crowds(holders)
   const able = followers.filter(({ presence, isWell, record }) => presence === 'alive' && isWell && record.leaving !== true)
-  return lowest(able, ({ record, memoryBytes }) => [Number(sleeps(record)), crowd(record), Number(!isReachable(record)), -memoryBytes])
+  const isShut = areHidden(holders)
+  return lowest(able, ({ record, memoryBytes }) => {
+    const hidden = Number(!hasPublicAddress(record))
+    return [Number(sleeps(record)), isShut ? hidden : 0, crowd(record), hidden, -memoryBytes]
+  })
 }
 
-/** While all is well, the follower takes the place of a holder that sleeps, or of one whose zone has two more than its own. */
+/** While all is well, the follower takes the place of a holder that sleeps, or whose zone has two more; of any, if it alone has a public address. */
 function betterSpread(view: HoldersView, promote: PeerRecord | undefined, holders: readonly Candidate[], spare: readonly Candidate[]): HoldersStep | undefined {
   if (promote === undefined || sleeps(promote) || !view.isSettled) return undefined
   if (holders.some(({ presence, record }) => presence !== 'alive' && !sleeps(record))) return undefined
   const crowd = crowds(holders)
-  const isCrowded = (record: PeerRecord): boolean => crowd(record) >= crowd(promote) + 2 && (isReachable(promote) || !isReachable(record))
-  const worse = spare.filter(({ record }) => sleeps(record) || isCrowded(record))
-  const demote = lowest(worse, ({ record, memoryBytes }) => [Number(!sleeps(record)), -crowd(record), Number(isReachable(record)), memoryBytes])?.record
+  const isCrowded = (record: PeerRecord): boolean => crowd(record) >= crowd(promote) + 2 && (hasPublicAddress(promote) || !hasPublicAddress(record))
+  const opens = hasPublicAddress(promote) && areHidden(holders)
+  const worse = spare.filter(({ record }) => opens || sleeps(record) || isCrowded(record))
+  const demote = lowest(worse, ({ record, memoryBytes }) => [Number(!sleeps(record)), -crowd(record), Number(hasPublicAddress(record)), memoryBytes])?.record
   return demote === undefined ? undefined : { promote, demote, why: 'they are better spread' }
 }

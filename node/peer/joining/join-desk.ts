@@ -4,7 +4,7 @@
 // which takes the place of the old one in the same way. It never sees a socket; frames come from the door.
 import { randomBytes } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
-import { standingOf, storedRole } from '../../../protocol/base/roles.ts'
+import { isFollower, standingOf, storedRole } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import { timeLevel } from '../../../protocol/message/limits.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
@@ -20,13 +20,13 @@ import type { StateReader } from '../../store/types.ts'
 import type { ClusterKeys } from '../keys/cluster-keys.ts'
 import { featureLevelUnknown, noAgreement, noSigner } from '../errors.ts'
 import { defaultHolders } from '../holders/limits.ts'
-import { placeOfTrusted } from '../holders/places.ts'
+import { hasPublicAddress, placeOfTrusted } from '../holders/places.ts'
 import { agreedLevel, levelUnchanged } from '../writes/feature-levels.ts'
 import {
   encodeJson, encodeWelcome, readApplication, readKnock, type Application, type Challenge, type Knock, type Refusal, type Welcome,
 } from './join-messages.ts'
 import { invitationPublic, isSignedBy, type JoinProof } from './join-proof.ts'
-import { joinAgainMs, joinClockSkewMs, joinTimeoutMs, welcomeMembersMost } from '../limits.ts'
+import { joinAgainMs, joinClockSkewMs, joinTimeoutMs, welcomeMembersMost, welcomeRelaysMost } from '../limits.ts'
 import type { Lineage } from '../lineage.ts'
 import {
   agreedNetwork, dataKeyKeyOf, invitationKeyOf, invitationRecord, invitationUsesPrefix, levelKeyOf, nameKeyOf, parseObject, peerKeyOf, peerRecord, putJson, readPeer, readPeers,
@@ -261,10 +261,16 @@ export class JoinDesk {
   }
 }
 
-/** The members that a newcomer is told of. A guest asks full peers for all others, and so does anybody if they do not fit into the answer. */
+/**
+ * The members that a newcomer is told of. A guest asks full peers for all others, and so does anybody if they do not fit into the answer.
+ * Behind NAT it may reach those only through a follower with a public address.
+ */
 function firstKnown(newcomer: PeerRecord, all: readonly PeerRecord[]): readonly PeerRecord[] {
   if (newcomer.role !== 'guest' && all.length <= welcomeMembersMost) return all
-  return all.filter(({ role, peer }) => role === 'peer' || peer === newcomer.peer)
+  // As hubs are chosen: the lowest address in the tunnel first.
+  const byAddress = (a: PeerRecord, b: PeerRecord): number => (a.tunnel?.address ?? '').localeCompare(b.tunnel?.address ?? '', 'en', { numeric: true })
+  const relays = all.filter((record) => isFollower(record) && hasPublicAddress(record)).toSorted(byAddress).slice(0, welcomeRelaysMost)
+  return all.filter((record) => record.role === 'peer' || record.peer === newcomer.peer || relays.includes(record))
 }
 
 /** What the joiner signed besides its application. */

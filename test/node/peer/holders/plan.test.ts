@@ -60,7 +60,7 @@ describe('peer / holders / plan', () => {
     const [large, open] = [follower('large', { memoryBytes: 9 }), follower('open', { host: '8.8.4.4' })]
     equal(step([a, x, large]), '+large')
     equal(step([a, large, open]), '+open')
-    equal(step([a, open, follower('far', { zone: 'far' })]), '+far')
+    equal(step([holder('a', { host: '8.8.4.4' }), open, follower('far', { zone: 'far' })]), '+far')
     equal(step([a, x, follower('laptop', { zone: 'far', sleeps: true })]), '+x')
   })
 
@@ -71,6 +71,12 @@ describe('peer / holders / plan', () => {
     equal(step([a, b, c, far], { isSettled: false }), '')
     equal(step([a, b, holder('c', { presence: 'away' }), far]), '')
     equal(step([a, holder('b', { host: '8.8.4.4' }), c, far], { busy: new Set(['a', 'c']) }), '')
+  })
+
+  it('one holder has a public address if any trusted machine has, since machines join at holders', () => {
+    const open = follower('open', { host: '8.8.4.4' })
+    equal(step([a, open, follower('far', { zone: 'far' })]), '+open')
+    equal(step([a, b, c, open]), '+open -b')
   })
 
   it('comes to rest, never with fewer live holders, and touches no guest and no voter', () => {
