@@ -3,6 +3,7 @@
 // others are copies of it, as rows. What it costs is measured by size-works.ts.
 import { performance } from 'node:perf_hooks'
 import { timestamp } from '../../../node/base/clock.ts'
+import { defaultNetwork } from '../../../node/base/cluster-network.ts'
 import type { Startable } from '../../../node/base/lifecycle.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
@@ -78,7 +79,7 @@ export class LargeCluster {
 
   /** Begins with Nodes and one application. */
   static async start(nodeCount: number): Promise<LargeCluster> {
-    const cluster = new LargeCluster(await ApiFixture.start())
+    const cluster = new LargeCluster(await ApiFixture.withRanges({ ...defaultNetwork, pods: '10.128.0.0/12' }))
     await cluster.grow(nodeCount)
     // What every peer follows; its kubelet sees its Pods so as well.
     for (const type of [nodes, pods, services, endpointSlices]) cluster.informers.of<never>(type as never)
