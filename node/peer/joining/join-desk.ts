@@ -8,6 +8,7 @@ import { isFollower, standingOf, storedRole } from '../../../protocol/base/roles
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import { timeLevel } from '../../../protocol/message/limits.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
+import { ipv4Number } from '../../../protocol/paths/endpoints.ts'
 import type { Clock } from '../../base/clock.ts'
 import { timestamp } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -268,8 +269,8 @@ export class JoinDesk {
 function firstKnown(newcomer: PeerRecord, all: readonly PeerRecord[]): readonly PeerRecord[] {
   if (newcomer.role !== 'guest' && all.length <= welcomeMembersMost) return all
   // As hubs are chosen: the lowest address in the tunnel first.
-  const byAddress = (a: PeerRecord, b: PeerRecord): number => (a.tunnel?.address ?? '').localeCompare(b.tunnel?.address ?? '', 'en', { numeric: true })
-  const relays = all.filter((record) => isFollower(record) && hasPublicAddress(record)).toSorted(byAddress).slice(0, welcomeRelaysMost)
+  const placeOf = ({ tunnel }: PeerRecord): number => ipv4Number(tunnel?.address ?? '')
+  const relays = all.filter((record) => isFollower(record) && hasPublicAddress(record)).toSorted((a, b) => placeOf(a) - placeOf(b)).slice(0, welcomeRelaysMost)
   return all.filter((record) => record.role === 'peer' || record.peer === newcomer.peer || relays.includes(record))
 }
 
