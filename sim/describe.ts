@@ -1,6 +1,7 @@
 // What peers say to each other, in words that a person can follow. What is said all the time and changes nothing (probes
 // without news, heartbeats, lease requests) has no words, so that a timeline shows what happened and not that time went by.
 import { unreachable } from '../protocol/base/assert.ts'
+import { isAttachmentMessage } from '../protocol/message/attachment.ts'
 import type { ConsensusMessage } from '../protocol/message/consensus.ts'
 import type { Entry } from '../protocol/message/entry.ts'
 import type { Message } from '../protocol/message/message.ts'
@@ -11,6 +12,10 @@ export function describeMessage(message: Message): string | undefined {
     case 'consensus':
       return describeConsensus(message.body)
     case 'membership': {
+      if (isAttachmentMessage(message.body)) {
+        const states = message.body.kind === 'memberStates' ? message.body.states : []
+        return states.length === 0 ? undefined : `tells that ${states.map(({ peer, state }) => `${peer} is ${state}`).join(', ')}`
+      }
       const news = message.body.rumours.map(({ peer, state, incarnation, by }) => `${peer} ${state} (${incarnation}, by ${by})`)
       return news.length === 0 ? undefined : `${message.body.kind} with ${news.join(', ')}`
     }

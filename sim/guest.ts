@@ -18,6 +18,9 @@ import { exponentialUs, type SimUs, type World } from './world/world.ts'
 const askUs: SimUs = 2_000_000
 const askSoonUs: SimUs = 300_000
 
+/** The table of a cluster with more members does not change in any run, and is not asked for. */
+const askedMembersMost = 64
+
 /** How long it is away after a crash, and stands still: means. */
 const awayUs: SimUs = 1_500_000
 
@@ -56,6 +59,9 @@ export class SimGuest {
   #standsUntilUs: SimUs = 0
   #inbox: (() => void)[] = []
   #calm = false
+  /** Of a guest in a large cluster: when it wakes next. Hundreds of them cannot look at the clock every 20 ms. */
+  #wakesUs: SimUs | undefined
+  #isAttached = false
   /** How often its lease ran out while it ran. */
   lapses = 0
   #hadLease = false
@@ -78,7 +84,7 @@ export class SimGuest {
   /** Comes for the first time, with the table that it was given as it joined. */
   begin(table: Table): void {
     this.#table = table
-    this.#start()
+    this.start()
     if (this.#deps.troubleUs > 0) this.#trouble()
   }
 
@@ -86,8 +92,8 @@ export class SimGuest {
   calm(stays: boolean): void {
     this.#calm = true
     this.#standsUntilUs = 0
-    if (!stays) this.#crash()
-    else if (!this.running) this.#start()
+    if (!stays) this.crash()
+    else this.start()
   }
 
   receive(from: PeerId, message: Message): void {
@@ -98,7 +104,9 @@ export class SimGuest {
     this.#input((engine) => engine.connectionLost(peer, loss))
   }
 
-  #start(): void {
+  /** Unless it runs. */
+  start(): void {
+    if (this.running) return
     const { random, engineOptions } = this.#deps
     this.#engine = createGuestEngine({ ...engineOptions, self: this.id }, { hardState: emptyHardState, snapshot: emptyMark, entries: [], mayVote: true }, random.fork())
     this.#ticks = new Ticks(this.#engine, this.clock)
@@ -107,17 +115,23 @@ export class SimGuest {
     this.#engine.announce([`/ip4/10.0.0.${this.index + 1}/tcp/7447`])
     this.#life++
     this.#hadLease = false
+    this.#wakesUs = undefined
     this.#drive()
-    this.#turns(this.#life)
+    if (this.#mayPoll) this.#turns(this.#life)
   }
 
   #tell(): void {
     if (this.#table === undefined) return
     const { index, system } = this.#table
     this.#engine?.applied({ index, durableIndex: index, system })
+    this.#isAttached = this.#engine?.status().attachment !== undefined
   }
 
-  #crash(): void {
+  get #mayPoll(): boolean {
+    return !this.#isAttached || (this.#table?.system.peers.length ?? 0) <= askedMembersMost
+  }
+
+  crash(): void {
     if (this.#engine === undefined) return
     this.#engine = undefined
     this.#life++
@@ -127,14 +141,15 @@ export class SimGuest {
   }
 
   #trouble(): void {
+    assert(this.#mayPoll, 'guests stand still only where they look at the clock')
     const { world, random, troubleUs } = this.#deps
     world.after(exponentialUs(random, troubleUs), () => {
       if (this.#calm) return
       const forUs = exponentialUs(random, awayUs)
       if (random.chance(0.5)) this.#standsUntilUs = Math.max(this.#standsUntilUs, world.nowUs + forUs)
       else {
-        this.#crash()
-        world.after(forUs, () => { if (!this.running && !this.#calm) this.#start() })
+        this.crash()
+        world.after(forUs, () => { if (!this.#calm) this.start() })
       }
       this.#trouble()
     })
@@ -146,6 +161,21 @@ export class SimGuest {
       if (life !== this.#life) return
       if (world.nowUs >= this.#standsUntilUs) this.#turn()
       this.#turns(life)
+    })
+  }
+
+  /** In the place of `#turns`. */
+  #sleep(engine: PeerEngine): void {
+    const { world } = this.#deps
+    const life = this.#life
+    const atUs = world.nowUs + Math.ceil(this.clock.worldUs(engine.sleep(this.clock.bootMs()) * 1_000))
+    if (atUs >= (this.#wakesUs ?? Number.POSITIVE_INFINITY)) return
+    this.#wakesUs = atUs
+    world.after(atUs - world.nowUs, () => {
+      if (life !== this.#life || atUs !== this.#wakesUs) return
+      this.#wakesUs = undefined
+      this.#ticks?.tick()
+      this.#drive()
     })
   }
 
@@ -188,6 +218,7 @@ export class SimGuest {
       for (const { to, message } of ready.send) this.#deps.send(to, message)
       if (ready.members.length > 0) this.#deps.members(ready.members)
     }
-    this.#ticks?.sleep()
+    if (this.#mayPoll) this.#ticks?.sleep()
+    else if (this.#engine !== undefined) this.#sleep(this.#engine)
   }
 }

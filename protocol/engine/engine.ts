@@ -250,8 +250,9 @@ class Engine implements PeerEngine {
     this.#raft.compact(applied.durableIndex)
     const { system } = applied
     if (system === undefined) return
-    this.#spreading.resize(isLarge(system, this.#smallUpTo))
-    for (const gone of this.#roster.agreed(system.peers, this.#nowMs)) this.#spreading.forget(gone)
+    const large = isLarge(system, this.#smallUpTo)
+    this.#spreading.resize(large)
+    for (const gone of this.#roster.agreed(system.peers, this.#nowMs, large)) this.#spreading.forget(gone)
     this.#outbox.works.push(...this.#works.agreed(system.assignments))
   }
 
@@ -431,6 +432,7 @@ class Engine implements PeerEngine {
       lastTimeMs: raft.lastTimeMs,
       configuration,
       members: this.#roster.membership.members(),
+      attachment: this.#roster.membership.attachment(),
       assignments: this.#works.table,
       progress: this.#leader.progress(),
       leaseUntilMs: this.#leases.validUntilMs(),

@@ -1,6 +1,6 @@
 // The engine of a guest: a machine that runs Pods and is not trusted with the state. It sees who lives, as all members do, and holds
 // a lease. It has no log, takes no part in agreeing and in spreading what was agreed, and ignores whoever speaks to it of that. Whom the
-// cluster consists of its driver asks a full peer from time to time.
+// cluster consists of its driver asks a full peer from time to time. In a large cluster it speaks only to the holders that it is attached to.
 import { assert } from '../base/assert.ts'
 import { ringFrom } from '../membership/limits.ts'
 import { createMembership } from '../membership/membership.ts'
@@ -8,7 +8,9 @@ import { createLeaseHolder } from '../ownership/lease.ts'
 import { answerRoundTrips, leaderSearchMs, leaderSilentMs } from './limits.ts'
 import { Outbox } from './outbox.ts'
 import { Pace } from './pace.ts'
+import { RelayedLease } from './relayed-lease.ts'
 import { Roster } from './roster.ts'
+import { isLarge } from './size.ts'
 import type { BootMs, LogIndex, PeerId, Term, WallMs } from '../base/ids.ts'
 import type { Random } from '../base/random.ts'
 import type { ConnectionLoss } from '../membership/types.ts'
@@ -32,6 +34,8 @@ class GuestEngine implements PeerEngine {
   readonly #roster: Roster
   readonly #holder = createLeaseHolder()
   readonly #outbox = new Outbox()
+  readonly #relayed: RelayedLease
+  readonly #smallUpTo: number | undefined
   readonly #pace = new Pace()
   #nowMs: BootMs = 0
   #index: LogIndex = 0
@@ -47,9 +51,11 @@ class GuestEngine implements PeerEngine {
   #nextSearchMs: BootMs = 0
   #watched: ReadonlySet<PeerId> = nobody
 
-  constructor({ self, arrives }: EngineOptions, random: Random) {
+  constructor({ self, arrives, smallUpTo }: EngineOptions, random: Random) {
     this.#self = self
-    this.#roster = new Roster(self, noLog, createMembership({ self, isGuest: true, arrives }, random))
+    this.#roster = new Roster(self, noLog, createMembership({ self, isGuest: true, arrives }, random), true)
+    this.#relayed = new RelayedLease(this.#outbox, random)
+    this.#smallUpTo = smallUpTo
   }
 
   bootstrap(): void {
@@ -60,10 +66,14 @@ class GuestEngine implements PeerEngine {
     if (from === this.#self) return
     this.#pace.hears(message, this.#nowMs)
     if (message.zone === 'membership') this.#roster.membership.step(from, message.body, this.#nowMs)
-    else if (message.zone === 'ownership' && message.body.kind === 'leaseGrant' && this.#healthy) {
-      const { body } = message
-      if (this.#holder.granted(from, body, this.#nowMs)) this.#granted(from, body.term)
-    }
+    if (message.zone !== 'ownership' || !this.#healthy) return
+    const { body } = message
+    if (body.kind === 'relayGrant') this.#relayed.granted(from, body, this.#nowMs)
+    if (body.kind === 'leaseGrant' && this.#holder.granted(from, body, this.#nowMs) && !this.#isAttached) this.#granted(from, body.term)
+  }
+
+  get #isAttached(): boolean {
+    return this.#roster.membership.holders !== undefined
   }
 
   #granted(from: PeerId, term: Term): void {
@@ -92,7 +102,9 @@ class GuestEngine implements PeerEngine {
     this.#nowMs = nowMs
     this.#roster.tick(nowMs, restedMs, this.#watched)
     if (this.#leader !== undefined && nowMs >= this.#leaderLostMs()) this.#loseLeader(this.#leader)
-    if (this.#healthy && !this.#leaving) this.#askForLease()
+    const wantsLease = this.#healthy && !this.#leaving
+    this.#relayed.tick(wantsLease ? (this.#roster.membership.holders ?? []) : [], nowMs)
+    if (wantsLease && !this.#isAttached) this.#askForLease()
   }
 
   /** When the leader counts as lost if it grants nothing. Also a leader that is near has to ask voters that are far. */
@@ -128,7 +140,7 @@ class GuestEngine implements PeerEngine {
   }
 
   sleep(nowMs: BootMs): number {
-    return this.#pace.sleeps(nowMs, Math.min(this.#roster.membership.dueMs(), this.#leaderDueMs()))
+    return this.#pace.sleeps(nowMs, Math.min(this.#roster.membership.dueMs(), this.#leaderDueMs(), this.#relayed.dueMs))
   }
 
   /** When the next peer is asked whether it leads, or the leader counts as lost. */
@@ -152,7 +164,12 @@ class GuestEngine implements PeerEngine {
   applied({ index, system }: Applied): void {
     this.#index = index
     if (system === undefined) return
-    this.#roster.agreed(system.peers, this.#nowMs)
+    this.#roster.agreed(system.peers, this.#nowMs, isLarge(system, this.#smallUpTo))
+    if (this.#isAttached) {
+      this.#candidates = []
+      this.#askedMs = undefined
+      return this.#follow(undefined)
+    }
     const full = system.peers.filter(({ peer, role }) => role === 'peer' && peer !== this.#self).map(({ peer }) => peer)
     const { leader } = system
     // Who is named comes first; the others go on from where their turn was.
@@ -167,6 +184,7 @@ class GuestEngine implements PeerEngine {
 
   connectionLost(peer: PeerId, loss: ConnectionLoss): void {
     this.#roster.membership.connectionLost(peer, loss, this.#nowMs)
+    this.#relayed.lost(peer)
     if (peer === this.#leader) this.#loseLeader(peer)
   }
 
@@ -200,9 +218,10 @@ class GuestEngine implements PeerEngine {
   }
 
   status(): EngineStatus {
-    const leaseUntilMs = this.#holder.validUntilMs()
+    const leaseUntilMs = Math.max(this.#holder.validUntilMs(), this.#relayed.validUntilMs)
+    const { term, leader } = this.#isAttached ? this.#relayed : { term: this.#term, leader: this.#leader }
     return {
-      term: this.#term, leader: this.#leader, role: 'guest', commit: this.#index, applied: this.#index, lastIndex: 0, lastTerm: 0, lastTimeMs: 0, configuration,
+      term, leader, attachment: this.#roster.membership.attachment(), role: 'guest', commit: this.#index, applied: this.#index, lastIndex: 0, lastTerm: 0, lastTimeMs: 0, configuration,
       members: this.#roster.membership.members(), assignments: [], progress: [], leaseUntilMs, quorum: this.#nowMs < leaseUntilMs,
     }
   }

@@ -1,5 +1,6 @@
 // The peers as this engine knows them: those of the agreed state, how membership sees them, and who was heard. The agreed
 // state alone admits and removes; whoever only speaks to us is a contact that may be asked for entries, nothing more.
+import { Tiers } from '../membership/large/tiers.ts'
 import { maxContacts } from './limits.ts'
 import type { BootMs, LogIndex, PeerId } from '../base/ids.ts'
 import type { Configuration } from '../message/entry.ts'
@@ -16,7 +17,7 @@ export interface LogView {
 
 /** Peers, members and contacts in one place. */
 export class Roster {
-  readonly membership: MembershipMachine
+  readonly membership: Tiers
   /** Rises whenever a member is seen in another state. */
   changes = 0
   readonly #self: PeerId
@@ -28,10 +29,11 @@ export class Roster {
   /** The mirrors, and what they were found from: they are asked for at every tick and seldom change. */
   #mirrors: { readonly records: readonly PeerRecord[]; readonly configuration: Configuration | undefined; readonly peers: readonly PeerId[] } = { records: [], configuration: undefined, peers: [] }
 
-  constructor(self: PeerId, raft: LogView, membership: MembershipMachine) {
+  /** `isGuest`: this machine runs without a log. */
+  constructor(self: PeerId, raft: LogView, swim: MembershipMachine, isGuest = false) {
     this.#self = self
     this.#raft = raft
-    this.membership = membership
+    this.membership = new Tiers(self, isGuest, swim)
   }
 
   /** The peers of the agreed state. */
@@ -73,18 +75,16 @@ export class Roster {
   }
 
   /** The agreed state changed. Returns the peers that are no members any more. */
-  agreed(records: readonly PeerRecord[], nowMs: BootMs): readonly PeerId[] {
-    const gone = this.#records.filter((old) => !records.some((record) => record.peer === old.peer)).map((record) => record.peer)
-    for (const { peer, addresses, role } of records) {
-      if (peer !== this.#self) this.membership.admit(peer, { addresses, sequence: 0 }, nowMs, role === 'guest')
-    }
+  agreed(records: readonly PeerRecord[], nowMs: BootMs, isLarge = false): readonly PeerId[] {
+    const byPeer = new Map(records.map((record) => [record.peer, record]))
+    const gone = this.#records.filter(({ peer }) => !byPeer.has(peer)).map(({ peer }) => peer)
+    this.membership.agreed(records, gone, isLarge, nowMs)
     for (const peer of gone) {
-      if (peer !== this.#self) this.membership.remove(peer)
       this.#members.delete(peer)
       this.#heardMs.delete(peer)
     }
     this.#records = records
-    this.#byPeer = new Map(records.map((record) => [record.peer, record]))
+    this.#byPeer = byPeer
     return gone
   }
 

@@ -3,6 +3,7 @@
 // Contract of the driver: after any input call ready() until it returns nothing to do; carry a Ready out in the order
 // that its fields have; feed what happened back as inputs. All calls are synchronous.
 import type { BootMs, ClusterId, LogIndex, PeerId, Term, WallMs } from '../base/ids.ts'
+import type { Attachment } from '../membership/large/tiers.ts'
 import type { ConnectionLoss, Member } from '../membership/types.ts'
 import type { Configuration, Entry, HardState, SnapshotMark } from '../message/entry.ts'
 import type { GossipBatch, Message } from '../message/message.ts'
@@ -141,7 +142,10 @@ export interface EngineStatus {
   readonly lastTerm: Term
   readonly lastTimeMs: WallMs
   readonly configuration: Configuration
+  /** In a large cluster, followers and guests are named only if they are not alive; those themselves name nobody else who is. */
   readonly members: readonly Member[]
+  /** Undefined in a small cluster. */
+  readonly attachment?: Attachment | undefined
   readonly assignments: readonly Assignment[]
   /** How far each peer was known to be, by the leader's view; empty elsewhere. */
   readonly progress: readonly { readonly peer: PeerId; readonly match: LogIndex }[]

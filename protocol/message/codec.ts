@@ -1,6 +1,8 @@
 // The codec: what peers say as bytes, and back. A frame is a list (version, cluster, incarnation, zone, fields of the
 // message), so that a frame of another version, cluster or incarnation is told apart before its body is looked at.
 // Decoders check every field and throw a MessageError, nothing else. It does not sign, hash or compress.
+import { isAttachment, packAttachment, readAttachment } from './attachment-fields.ts'
+import { isAttachmentMessage } from './attachment.ts'
 import { messageVersion } from './codec-version.ts'
 import { packConsensus, readConsensus } from './consensus-fields.ts'
 import { packEntries, packEntry, packHardState, packMark } from './entry-fields.ts'
@@ -24,7 +26,7 @@ function packBody(message: Message): unknown[] {
     case 'consensus':
       return packConsensus(message.body)
     case 'membership':
-      return packMembership(message.body)
+      return isAttachmentMessage(message.body) ? packAttachment(message.body) : packMembership(message.body)
     case 'ownership':
       return packOwnership(message.body)
     case 'spreading':
@@ -57,7 +59,7 @@ export function decodeMessage(cluster: ClusterId, frame: Uint8Array): Message {
     case 'consensus':
       return { zone, body: readConsensus(body) }
     case 'membership':
-      return { zone, body: readMembership(body) }
+      return { zone, body: isAttachment(body) ? readAttachment(body) : readMembership(body) }
     case 'ownership':
       return { zone, body: readOwnership(body) }
     case 'spreading':

@@ -1,5 +1,6 @@
 // The closed union of what peers say to each other over direct streams, and what is gossiped to everybody.
 import type { ClusterId, LogIndex, PeerId, Term } from '../base/ids.ts'
+import type { AttachmentMessage } from './attachment.ts'
 import type { ConsensusMessage } from './consensus.ts'
 import type { Entry } from './entry.ts'
 import type { MembershipMessage } from './membership.ts'
@@ -8,7 +9,7 @@ import type { SpreadingMessage } from './spreading.ts'
 
 export type Message =
   | { readonly zone: 'consensus'; readonly body: ConsensusMessage }
-  | { readonly zone: 'membership'; readonly body: MembershipMessage }
+  | { readonly zone: 'membership'; readonly body: MembershipMessage | AttachmentMessage }
   | { readonly zone: 'ownership'; readonly body: OwnershipMessage }
   | { readonly zone: 'spreading'; readonly body: SpreadingMessage }
 

@@ -128,6 +128,11 @@ export class Timekeeper {
     this.#readings.set(from, { offsetMs: machineMs - bootMs, atMs: bootMs })
     if (!this.#isSure && sureMs !== undefined && counted.includes(from)) this.#take(sureMs - bootMs, true)
     this.#decide(view)
+    return this.told(view)
+  }
+
+  /** The time as this machine has it, if it knows it. In a large cluster holders pass it on, so that not all ask the leader. */
+  told(view: TimeView): TimeAnswer | undefined {
     return this.isKnown ? { timeMs: this.nowMs(view), isSure: this.#isSure, wrong: this.#wrong } : undefined
   }
 
