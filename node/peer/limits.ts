@@ -106,8 +106,11 @@ export const newcomerMs = 30_000
 /** Up to this many members, and as many guests, each peer keeps a connection to all; beyond, it dials when it has something to say. */
 export const fullMeshPeers = 64
 
+/** A follower or guest of a large cluster closes a connection that it does not keep, if nothing new was asked on it for so long. Longer than any question. */
+export const unusedConnectionMs = 15_000
+
 /** Connections, streams of one protocol on a connection, and inbound connections a second from one address (P: libp2p). */
-export const maxConnections = 1_024
+export const maxConnections = 8_192
 export const maxStreamsPerProtocol = 256
 export const inboundPerSecond = 64
 export const maxPendingInbound = 64
@@ -308,11 +311,18 @@ export const tableAskAgainMs = 500
 /** The leader tells guests of a change of the table after this long, and of all that came meanwhile with it. */
 export const tableNewsMs = 200
 
+/** In a large cluster a holder tells of changes at most this often, and its machines ask unbidden this seldom. */
+export const attachedNewsMs = 3_000
+export const tableAskAttachedMs = 60_000
+
 /** Whoever may have another role in the cluster asks again after this long, while nobody knows for sure. */
 export const roleAskMs = 1_000
 
 /** A full peer that does not answer a guest for so long is not the only one that is asked. */
 export const fullPeerPatienceMs = 1_000
+
+/** The same in a large cluster: a holder that is slow has hundreds to answer, and so would the next. */
+export const holderPatienceMs = 3_000
 
 /** How long a full peer tries to have agreed what a guest writes; less than a question may take. */
 export const guestWriteMs = 4_000

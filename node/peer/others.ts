@@ -1,11 +1,13 @@
 // The other members as this peer sees them: whoever has a question for those that hold the state finds here whom to ask first.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { PeerRecord } from '../../protocol/engine/types.ts'
-import type { MembershipView } from '../base/views.ts'
 import type { KnownPeer } from './types.ts'
+import type { Members } from './views.ts'
 
 export interface OthersDeps {
-  readonly members: MembershipView
+  readonly members: Pick<Members, 'of'>
+  /** The holders that this machine is attached to. */
+  readonly attached?: () => readonly PeerId[] | undefined
   /** The agreed table, and what was noted of it for the time without a state. */
   readonly peers: () => readonly PeerRecord[]
   readonly known: () => readonly KnownPeer[]
@@ -21,15 +23,16 @@ export class Others {
   }
 
   isAlive(peer: PeerId): boolean {
-    return this.#deps.members.members().some(({ peerId, state }) => peerId === peer && state === 'alive')
+    return this.#deps.members.of(peer)?.state === 'alive'
   }
 
-  /** All full peers, live ones first. */
+  /** All full peers: those that this machine is attached to, then other live ones, then the rest. */
   full(): readonly PeerId[] {
-    const { peers, known } = this.#deps
+    const { peers, known, attached } = this.#deps
     const table: readonly KnownPeer[] = peers().length > 0 ? peers() : known()
     const others = table.filter(({ peer, role = 'peer' }) => role === 'peer' && peer !== this.#self).map(({ peer }) => peer)
-    return [...others.filter((peer) => this.isAlive(peer)), ...others.filter((peer) => !this.isAlive(peer))]
+    const first = (attached?.() ?? []).filter((peer) => others.includes(peer))
+    return [...new Set([...first, ...others.filter((peer) => this.isAlive(peer)), ...others])]
   }
 
   liveGuests(): readonly PeerId[] {

@@ -25,8 +25,9 @@ export class Listeners {
 export class Members implements MembershipView {
   readonly #listeners = new Listeners()
   readonly #soft = new Map<PeerId, Member>()
-  #records: readonly PeerRecord[] = []
   #views: readonly MemberView[] = []
+  /** Where each is among the views. */
+  #places: ReadonlyMap<PeerId, number> = new Map()
 
   members(): readonly MemberView[] {
     return this.#views
@@ -36,25 +37,35 @@ export class Members implements MembershipView {
     return this.#listeners.add(listener)
   }
 
+  /** Undefined for one that is no member. */
+  of(peer: PeerId): MemberView | undefined {
+    return this.#views[this.#places.get(peer) ?? -1]
+  }
+
   agreed(records: readonly PeerRecord[]): void {
-    this.#records = records
-    this.#rebuild()
+    const views = records.map(({ peer, name }) => this.#viewOf(peer, name))
+    this.#places = new Map(records.map(({ peer }, place) => [peer, place]))
+    this.#show(views)
   }
 
   seen(members: readonly Member[]): void {
     // A peer never sees itself suspected. That it had to refute is its only sign that others may have acted on that.
     const hasRefuted = members.some(({ peer, incarnation }) => incarnation > (this.#soft.get(peer)?.incarnation ?? incarnation))
     for (const member of members) this.#soft.set(member.peer, member)
-    this.#rebuild(hasRefuted)
+    this.#show(this.#views.map(({ peerId, name }) => this.#viewOf(peerId, name)), hasRefuted)
   }
 
-  #rebuild(isNews = false): void {
-    const before = JSON.stringify(this.#views)
-    this.#views = this.#records.map(({ peer, name }) => {
-      const soft = this.#soft.get(peer)
-      return { name, peerId: peer, state: soft?.state ?? 'alive', sinceMs: soft?.sinceMs ?? 0 }
-    })
-    if (isNews || JSON.stringify(this.#views) !== before) this.#listeners.call()
+  /** The one that is shown already, if nothing is new. */
+  #viewOf(peerId: PeerId, name: string): MemberView {
+    const { state = 'alive', sinceMs = 0 } = this.#soft.get(peerId) ?? {}
+    const shown = this.of(peerId)
+    return shown?.name === name && shown.state === state && shown.sinceMs === sinceMs ? shown : { name, peerId, state, sinceMs }
+  }
+
+  #show(views: readonly MemberView[], isNews = false): void {
+    const isOther = views.length !== this.#views.length || views.some((view, place) => view !== this.#views[place])
+    if (isOther) this.#views = views
+    if (isNews || isOther) this.#listeners.call()
   }
 }
 

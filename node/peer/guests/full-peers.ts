@@ -2,7 +2,7 @@
 // takes long is not waited for: the next is asked beside it.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { Clock } from '../../base/clock.ts'
-import { fullPeerPatienceMs } from '../limits.ts'
+import { fullPeerPatienceMs, holderPatienceMs } from '../limits.ts'
 import type { Reply } from '../writes/asking.ts'
 
 export interface FullPeersDeps {
@@ -15,14 +15,21 @@ export interface FullPeersDeps {
 export class FullPeers {
   readonly #deps: FullPeersDeps
   #last: PeerId | undefined
+  #isAttached = false
 
   constructor(deps: FullPeersDeps) {
     this.#deps = deps
   }
 
+  /** Whether this machine is attached to holders of a large cluster. Those come first then, whoever answered last. */
+  attached(isAttached: boolean): void {
+    this.#isAttached = isAttached
+  }
+
   /** In the order in which they are to be asked. */
   all(): readonly PeerId[] {
     const peers = this.#deps.peers()
+    if (this.#isAttached) return peers
     return [...peers.filter((peer) => peer === this.#last), ...peers.filter((peer) => peer !== this.#last)]
   }
 
@@ -40,7 +47,7 @@ export class FullPeers {
         return
       }
       asked++
-      const late = clock.after(fullPeerPatienceMs, next)
+      const late = clock.after(this.#isAttached ? holderPatienceMs : fullPeerPatienceMs, next)
       void ask(peer, frame).then((reply) => {
         late.cancel()
         asked--

@@ -10,15 +10,16 @@ import type { NoAgreement } from '../../base/agreed-state.ts'
 import type { StateReader } from '../../store/types.ts'
 import { noAgreement } from '../errors.ts'
 import { guestWriteMs } from '../limits.ts'
-import { clusterKey, dataKeyKeyOf, parseObject, peerKeyOf, readPeer, unchanged } from '../records.ts'
+import { clusterKey, dataKeyKeyOf, type Json, parseObject, peerKeyOf, readPeer, unchanged } from '../records.ts'
 import { agreedLevel } from '../writes/feature-levels.ts'
+import { AttachedNews, type AttachedNewsDeps } from './attached-news.ts'
 import { roleAnswer } from './own-role.ts'
 import { tableAnswer } from './table-messages.ts'
 import { TableNews, type TableNewsDeps } from './table-news.ts'
-import { tableOf, type TablePart } from './table.ts'
+import { TableViews } from './table-views.ts'
 import { writeAnswer, writtenIn } from './write-messages.ts'
 
-export interface GuestDeskDeps extends Pick<TableNewsDeps, 'clock' | 'ask' | 'guests'> {
+export interface GuestDeskDeps extends Pick<TableNewsDeps, 'ask' | 'guests'>, Pick<AttachedNewsDeps, 'clock'>, Partial<Pick<AttachedNewsDeps, 'attached'>> {
   readonly store: StateReader
   readonly leader: () => PeerId | undefined
   readonly commit: (transaction: Transaction, timeoutMs: number) => Promise<TransactionResult>
@@ -29,26 +30,32 @@ export interface GuestDeskDeps extends Pick<TableNewsDeps, 'clock' | 'ask' | 'gu
 export class GuestDesk {
   readonly #deps: GuestDeskDeps
   /** Cut once for all guests. */
-  #table: readonly TablePart[] | undefined
+  #views: TableViews | undefined
   readonly #news: TableNews
+  readonly #attachedNews: AttachedNews
 
   constructor(deps: GuestDeskDeps) {
     this.#deps = deps
-    this.#news = new TableNews({ ...deps, table: () => this.#cut() })
+    const { attached = () => undefined } = deps
+    const guests = (): readonly PeerId[] => (attached() === undefined ? deps.guests() : [])
+    this.#news = new TableNews({ ...deps, guests, table: () => this.#cut().forAll() })
+    this.#attachedNews = new AttachedNews({ ...deps, attached, views: () => this.#cut() })
   }
 
   /** The cluster's own records may be others. */
   changed(): void {
-    this.#table = undefined
+    this.#views = undefined
     this.#news.changed()
+    this.#attachedNews.changed()
   }
 
   stop(): void {
     this.#news.stop()
+    this.#attachedNews.stop()
   }
 
-  #cut(): readonly TablePart[] {
-    return (this.#table ??= tableOf(this.#deps.store))
+  #cut(): TableViews {
+    return (this.#views ??= new TableViews(this.#deps.store))
   }
 
   /** The answer to a guest's question; undefined when it is about something else. */
@@ -56,7 +63,7 @@ export class GuestDesk {
     const question = parseObject(frame)
     if (question?.['what'] === 'write') return writeAnswer(await this.#write(from, writtenIn(question)))
     if (question?.['what'] === 'role') return roleAnswer(await this.#roleOf(from))
-    return question?.['what'] === 'table' ? this.#tell(question['have']) : undefined
+    return question?.['what'] === 'table' ? this.#tell(from, question) : undefined
   }
 
   /** Undefined while nobody can be sure of it. */
@@ -72,11 +79,13 @@ export class GuestDesk {
     return record === undefined ? undefined : storedRole(record)
   }
 
-  #tell(have: unknown): Uint8Array {
+  #tell(guest: PeerId, { have, isShort }: Json): Uint8Array {
     const { store, leader } = this.#deps
     // Before its first state a peer knows less than whoever asks.
     if (store.get(clusterKey) === undefined) return new Uint8Array()
-    return tableAnswer(this.#cut(), have, { timeMs: store.appliedTimeMs(), leader: leader() })
+    const views = this.#cut()
+    if (views.isLarge) this.#attachedNews.gave(guest, isShort === true)
+    return tableAnswer(views.of(guest, isShort === true), have, { timeMs: store.appliedTimeMs(), leader: leader() })
   }
 
   async #write(from: PeerId, command: Uint8Array): Promise<TransactionResult | NoAgreement> {

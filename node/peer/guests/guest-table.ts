@@ -19,6 +19,8 @@ export interface GuestTableDeps {
   readonly store: StateStore
   readonly clock: Pick<Clock, 'wallMs'>
   readonly peers: Pick<FullPeers, 'ask'>
+  /** This machine has no network of its own that would need the addresses of other followers and guests. */
+  readonly isShort?: boolean
   /** The table, or who leads, is another one. */
   readonly changed: () => void
 }
@@ -57,12 +59,13 @@ export class GuestTable {
   }
 
   async #look(): Promise<boolean> {
-    const { store, clock, peers, changed } = this.#deps
+    const { store, clock, peers, changed, isShort } = this.#deps
     const came = new Map<number, TablePart>()
+    const parts = (): readonly TablePart[] => this.#parts.map((part, number) => came.get(number) ?? part)
     // A table from the future is older than any: the agreed time was set back since.
     let timeMs = store.appliedTimeMs() > clock.wallMs() + togetherMs ? 0 : store.appliedTimeMs()
     for (let more = true; more;) {
-      const answer = await peers.ask(tableQuestion(this.#parts.map((part, number) => came.get(number) ?? part)), (frame) => {
+      const answer = await peers.ask(tableQuestion(parts(), isShort), (frame) => {
         const read = readTableAnswer(frame)
         return read === undefined || read.timeMs < timeMs ? undefined : read
       })
@@ -75,6 +78,7 @@ export class GuestTable {
       this.#leader = answer.leader
       const writes = this.#writes(came)
       if (writes.length > 0) this.#apply(writes, timeMs)
+      this.#parts = parts()
       if (isOther || writes.length > 0) changed()
     }
     return true
@@ -101,6 +105,5 @@ export class GuestTable {
       term: 1, index: first + number, timeMs,
       body: { kind: 'command', proposal: { peer: proposer, counter: first + number }, command: encodeTransaction({ conditions: [], writes: part }) },
     })))
-    this.#parts = tableOf(store)
   }
 }

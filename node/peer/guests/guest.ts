@@ -1,19 +1,20 @@
 // What a guest does where others agree: it asks for the table often enough to know who leads and who belongs to the cluster, and has full
 // peers agree what it writes of itself. It asks every few seconds, and sooner while its lease is not renewed or it is not in the table yet.
+// In a large cluster its holder tells it of changes, and it asks seldom.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { EngineStatus } from '../../../protocol/engine/types.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { StateStore } from '../../store/types.ts'
-import { tableAskAgainMs, tableAskMs } from '../limits.ts'
+import { tableAskAgainMs, tableAskAttachedMs, tableAskMs } from '../limits.ts'
 import { peerKeyOf } from '../records.ts'
 import type { Reply } from '../writes/asking.ts'
 import type { FullPeers } from './full-peers.ts'
-import { GuestTable } from './guest-table.ts'
+import { GuestTable, type GuestTableDeps } from './guest-table.ts'
 import { GuestWrites } from './guest-writes.ts'
 import { news } from './table-news.ts'
 
-export interface GuestDeps {
+export interface GuestDeps extends Pick<GuestTableDeps, 'isShort'> {
   readonly store: StateStore
   readonly clock: Clock
   readonly ask: (to: PeerId, frame: Uint8Array) => Promise<Reply>
@@ -29,6 +30,8 @@ export class Guest {
   readonly #writes: GuestWrites
   #next: Timer | undefined
   #hasLeader = false
+  /** The one that hears its heartbeats, in a large cluster. */
+  #holder: PeerId | undefined
   #isOver = false
 
   constructor(deps: GuestDeps, self: PeerId) {
@@ -56,19 +59,30 @@ export class Guest {
   }
 
   /** The engine told how it stands. */
-  told({ leader }: Pick<EngineStatus, 'leader'>): void {
-    const isLost = this.#hasLeader && leader === undefined
+  told({ leader, attachment }: Pick<EngineStatus, 'leader' | 'attachment'>): void {
+    const holder = attachment?.holders[0]
+    const isLost = holder === undefined && this.#hasLeader && leader === undefined
+    // News may have gone by way of the one before.
+    const hasMoved = this.#holder !== undefined && holder !== this.#holder
     this.#hasLeader = leader !== undefined
-    if (isLost) void this.look()
+    this.#holder = holder
+    this.#deps.peers.attached(holder !== undefined)
+    if (isLost || hasMoved) void this.look()
   }
 
   /** Asks now, and goes on asking. */
   async look(): Promise<void> {
-    await this.#table.look()
+    const isAnswered = await this.#table.look()
     this.#next?.cancel()
     if (this.#isOver) return
-    const isWell = this.#hasLeader && this.#deps.store.get(peerKeyOf(this.#self)) !== undefined
-    this.#next = this.#deps.clock.after(isWell ? tableAskMs : tableAskAgainMs, () => void this.look())
+    this.#next = this.#deps.clock.after(this.#pauseMs(isAnswered), () => void this.look())
+  }
+
+  #pauseMs(isAnswered: boolean): number {
+    const isListed = this.#deps.store.get(peerKeyOf(this.#self)) !== undefined
+    if (this.#holder === undefined) return isListed && this.#hasLeader ? tableAskMs : tableAskAgainMs
+    if (!isListed && isAnswered) return tableAskAgainMs
+    return isAnswered ? tableAskAttachedMs : tableAskMs
   }
 
   /** Nothing is asked or written any more. */

@@ -15,8 +15,10 @@ export interface TableAnswer {
   readonly more: boolean
 }
 
-/** `have`: the parts that the guest has. */
-export const tableQuestion = (have: readonly TablePart[]): Uint8Array => Buffer.from(JSON.stringify({ what: 'table', have: have.map(({ hash }) => hash) }))
+/** `have`: the parts that the guest has. `isShort`: it needs no records of other guests. */
+export function tableQuestion(have: readonly TablePart[], isShort = false): Uint8Array {
+  return Buffer.from(JSON.stringify({ what: 'table', have: have.map(({ hash }) => hash), ...(isShort ? { isShort } : {}) }))
+}
 
 /** The answer to a question, of which `have` is the field. */
 export function tableAnswer(table: readonly TablePart[], have: unknown, { timeMs, leader }: Pick<TableAnswer, 'timeMs' | 'leader'>): Uint8Array {

@@ -19,15 +19,48 @@ const partsCount = 64
 
 const hashOf = (text: string): Buffer => createHash('sha256').update(text).digest()
 
-/** All parts, in their order. */
-export function tableOf(store: StateReader): readonly TablePart[] {
-  const rows: TableRow[][] = Array.from({ length: partsCount }, () => [])
+/** Stored rows never change, so each is decoded and placed once. */
+const decoded = new WeakMap<StoredValue, TableRow>()
+const places = new WeakMap<TableRow, number>()
+
+function rowOf(stored: StoredValue): TableRow {
+  const row = decoded.get(stored) ?? [stored.key, textOf(stored)]
+  decoded.set(stored, row)
+  return row
+}
+
+/** The number of the part that has this row. */
+function placeOf(row: TableRow): number {
+  const place = places.get(row) ?? (hashOf(row[0])[0] ?? 0) % partsCount
+  places.set(row, place)
+  return place
+}
+
+/** All rows that guests may know, in the order in which parts have them. */
+export function rowsForGuests(store: StateReader): readonly TableRow[] {
   // Each member writes its own, and one that fits into no answer would keep the others' from all guests. The wish of an upgrade names all members.
   const ofMembers = forGuestsPrefixes.flatMap((prefix) => store.range(prefix).items).filter(({ key, value }) => key === upgradeKey || value.length <= tableRowBytes)
-  const stored = [...ofMembers, ...forGuestsKeys.flatMap((key) => store.get(key) ?? [])]
-  for (const row of stored) rows[(hashOf(row.key)[0] ?? 0) % partsCount]?.push([row.key, textOf(row)])
-  return rows.map(partOf)
+  return [...ofMembers, ...forGuestsKeys.flatMap((key) => store.get(key) ?? [])].map(rowOf)
 }
+
+/** All parts of these rows, in their order. */
+export function cutRows(rows: readonly TableRow[]): readonly TablePart[] {
+  const byPlace = Map.groupBy(rows, placeOf)
+  return Array.from({ length: partsCount }, (_, place) => partOf(byPlace.get(place) ?? []))
+}
+
+/** All parts of what a store has. */
+export const tableOf = (store: StateReader): readonly TablePart[] => cutRows(rowsForGuests(store))
+
+/** The same table with a few more rows, as if they had been cut with the others. */
+export function withRows(table: readonly TablePart[], more: readonly TableRow[]): readonly TablePart[] {
+  const byPlace = Map.groupBy(more, placeOf)
+  return table.map((part, place) => (byPlace.has(place) ? partOf([...part.rows, ...byPlace.get(place) ?? []].sort(byOrder)) : part))
+}
+
+const groups = [...forGuestsPrefixes, ...forGuestsKeys]
+const groupOf = ([key]: TableRow): number => groups.findIndex((group) => key.startsWith(group))
+const byOrder = (a: TableRow, b: TableRow): number => groupOf(a) - groupOf(b) || (a[0] < b[0] ? -1 : 1)
 
 /** A part of these rows. */
 export const partOf = (rows: readonly TableRow[]): TablePart => ({ rows, hash: hashOf(JSON.stringify(rows)).toString('base64url').slice(0, 8) })

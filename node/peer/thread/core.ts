@@ -2,11 +2,11 @@
 // orders and reports that pass between it and the main thread. It runs in a worker, or in the same thread for tests.
 // A guest has an engine of its own, and of the rest only what needs neither log nor state.
 // It holds no state of the cluster but the protocol's own; questions about the state go to the main thread.
-import type { Connection } from '@libp2p/interface'
 import { seededRandom, type Random } from '../../../protocol/base/random.ts'
 import { required, unreachable } from '../../../protocol/base/assert.ts'
 import type { LogIndex, PeerId } from '../../../protocol/base/ids.ts'
 import { tickMs } from '../../../protocol/engine/limits.ts'
+import { isLarge } from '../../../protocol/engine/size.ts'
 import type { EngineOptions, EngineStatus, PeerEngine, Recovered, SystemState } from '../../../protocol/engine/types.ts'
 import { arrivalMs } from '../../../protocol/membership/limits.ts'
 import type { Member } from '../../../protocol/membership/types.ts'
@@ -20,10 +20,9 @@ import { shortageOf } from '../../base/shortage.ts'
 import { peerKeyFromBytes, type PeerKey } from '../../identity/peer-key.ts'
 import { joinMulticast } from '../../platform/multicast.ts'
 import { NoticeBoard } from '../../platform/notice-board.ts'
-import { hostsOf } from '../addresses.ts'
 import { AddressBook } from '../wire/address-book.ts'
-import { Copies } from '../wire/copies.ts'
 import { Asks } from './asks.ts'
+import { refusingCopies } from './core-copies.ts'
 import { Driver } from './driver.ts'
 import { onlyLogDamaged } from '../errors.ts'
 import { Finding } from '../wire/multicast-call.ts'
@@ -36,7 +35,7 @@ import { noLog } from './no-log.ts'
 import { Pulse } from './pulse.ts'
 import { Questions } from '../wire/questions.ts'
 import { Refusals } from '../wire/refusals.ts'
-import { askRun, OwnRun } from '../wire/runs.ts'
+import { OwnRun } from '../wire/runs.ts'
 import { startFailure } from './start-failure.ts'
 import { Snapshots } from '../snapshots/snapshots.ts'
 import { TickAlarm } from './tick-alarm.ts'
@@ -104,6 +103,8 @@ export class Core {
   #missing: LogIndex | undefined
   /** Until when this peer may wait for its first connections before it announces itself; undefined once it has. */
   #arrivesByMs: number | undefined
+  /** Those that a follower or guest of a large cluster is attached to. */
+  #holders: readonly PeerId[] | undefined
   #told = ''
   #ledTerm = 0
   #written = { gist: '', atMs: 0 }
@@ -210,10 +211,13 @@ export class Core {
     await snapshots?.start()
     await questions.start()
     await gossip?.start()
+    this.#connectNeeded(this.#running)
     await lanes.start()
     driver.tick()
     this.#arrivesByMs = clock.bootMs() + arrivalMs
     this.#missing = log.fetchFrom
+    // The main thread's first questions go to these.
+    if (this.#holders !== undefined) this.#link.send({ kind: 'status', status: driver.status() })
     this.#link.send({
       kind: 'started', addresses: this.#ownAddresses(host), foundMs: log.recovered.entries.at(-1)?.timeMs ?? 0,
       problem: log.recovered.mayVote ? undefined : log.damage ?? 'the log that led to the state is gone',
@@ -226,7 +230,8 @@ export class Core {
     const [log, host] = await Promise.allSettled([
       this.#openLog(key.peerId),
       Host.create(this.#trust, {
-        key: key.key, listen: this.#options.listen, wireGuardPort: this.#options.wireGuardPort, topic, crowded: (peer) => this.#refusals.refused('crowded', peer), copies: this.#copies(),
+        key: key.key, listen: this.#options.listen, wireGuardPort: this.#options.wireGuardPort, topic, crowded: (peer) => this.#refusals.refused('crowded', peer),
+        copies: refusingCopies(this.#trust, this.#deps.clock, this.#refusals, (report) => this.#link.send(report)),
         run: new OwnRun(this.#deps.clock, (by, { kept }) => {
           if (this.#trust.trusted(by)) this.#link.send({ kind: 'refusedAsCopy', by, kept })
         }),
@@ -241,20 +246,6 @@ export class Core {
       throw host.reason
     }
     return { log: log.value, host: host.value }
-  }
-
-  #copies(): Copies<Connection> {
-    const { clock } = this.#deps
-    const addressOf = (connection: Connection): string => hostsOf([connection.remoteAddr.toString()])[0] ?? ''
-    return new Copies({
-      trust: this.#trust, clock, runOf: (connection) => askRun(connection, clock),
-      addressOf,
-      refused: (peer, connection, kept) => {
-        this.#refusals.refused('copy', peer, { address: addressOf(connection), kept })
-        this.#link.send({ kind: 'copyRefused', peer, refused: addressOf(connection), kept })
-        void askRun(connection, clock, { kept }).then(() => connection.abort(new Error('another machine is this peer')))
-      },
-    })
   }
 
   #engine(self: PeerId, recovered: Recovered, random: Random): PeerEngine {
@@ -326,9 +317,20 @@ export class Core {
     this.#fetchMissing(running)
     if (!this.#isDue('status', statusMs, nowMs)) return
     const status = running.driver.status()
+    if (this.#isGuest && status.attachment?.holders !== this.#holders) this.#connectNeeded(running)
     if (this.#isNews(status, isQuiet, nowMs)) this.#tellStatus(running, status)
     if (this.#isDue('probe', mirrorProbeMs, nowMs)) this.#probe(running, status)
     if (this.#isDue('call', callMs, nowMs)) running.finding?.turn(!status.quorum)
+  }
+
+  /** In a large cluster holders and witnesses stay connected with each other, and all others with the holders that they are attached to. */
+  #connectNeeded({ lanes, driver }: Running): void {
+    if (this.#isGuest) {
+      this.#holders = driver.status().attachment?.holders
+      return lanes.keepOnly(this.#holders)
+    }
+    const holders = this.#system.peers.filter(({ role }) => role !== 'guest').map(({ peer }) => peer)
+    lanes.keepOnly(isLarge(this.#system) ? holders : undefined)
   }
 
   /** Once it knows the members and has dialled them all, this peer has time to probe and to be probed. */
@@ -373,7 +375,7 @@ export class Core {
 
   /** To write a status and to read it costs two idle threads more than to make it. */
   #isNews({ quorum, leader, role, term, leaseUntilMs, commit, applied }: EngineStatus, isQuiet: boolean, nowMs: number): boolean {
-    const gist = `${quorum} ${leader} ${role} ${term} ${leaseUntilMs} ${commit} ${applied}`
+    const gist = `${quorum} ${leader} ${role} ${term} ${leaseUntilMs} ${commit} ${applied} ${this.#holders?.join()}`
     if (isQuiet && gist === this.#written.gist && nowMs - this.#written.atMs < quietStatusMs) return false
     this.#written = { gist, atMs: nowMs }
     return true
@@ -382,7 +384,7 @@ export class Core {
   /** Tells the main thread at once when what it decides by has changed; the rest it reads when it is awake. */
   #tellStatus(running: Running, status: EngineStatus): void {
     if (this.#damaged && status.mayVote !== false) this.#heal(running)
-    const now = `${status.quorum} ${status.leader} ${status.role} ${status.term}`
+    const now = `${status.quorum} ${status.leader} ${status.role} ${status.term} ${this.#holders?.join()}`
     if (now === this.#told && this.#statuses.write(status)) return
     this.#told = now
     if (status.role === 'leader' && status.term !== this.#ledTerm) {
@@ -453,6 +455,7 @@ export class Core {
       for (const { peer, wasGuest } of before) if (peer !== running.self && this.#trust.isGuest(peer) !== wasGuest) running.host.drop(peer)
     }
     running.driver.applied({ index: order.index, durableIndex: order.durableIndex, system: order.system })
+    if (order.system !== undefined) this.#connectNeeded(running)
   }
 
   /** Gives leadership away, lets the last words leave, and takes everything down. */

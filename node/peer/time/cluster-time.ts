@@ -1,6 +1,7 @@
 // Drives the timekeeper (`protocol/time`) in a daemon: asks the leader, answers as the leader, and has the daemon's clock and the peer
 // thread's follow. It has no timer of its own, and decides nothing about the time.
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import type { Attachment } from '../../../protocol/membership/large/tiers.ts'
 import { timeLevel } from '../../../protocol/message/limits.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import { Timekeeper, type TimeReport, type TimeView } from '../../../protocol/time/timekeeper.ts'
@@ -27,6 +28,8 @@ export interface ClusterTimeDeps {
   /** It has the members and the feature level also while there is no state. */
   readonly file: () => Pick<ClusterFile, 'peers' | 'level'>
   readonly leader: () => PeerId | undefined
+  /** Undefined in a small cluster. */
+  readonly attachment?: () => Attachment | undefined
   readonly ask: (to: PeerId, frame: Uint8Array) => Promise<Reply>
   readonly commit: (transaction: Transaction, timeoutMs: number) => Promise<TransactionResult>
   readonly send: (order: Order) => void
@@ -116,11 +119,16 @@ export class ClusterTime {
     const view = this.#view()
     const answer = this.isShared ? this.#keeper.asked(from, report, view) : undefined
     this.#show(view)
-    return timeAnswer(answer)
+    const passesOn = this.isShared && this.#deps.attachment?.() !== undefined && !view.counted.includes(from)
+    return timeAnswer(answer ?? (passesOn ? this.#keeper.told(view) : undefined))
   }
 
   #view(): TimeView {
-    return this.#viewUnder(this.#deps.leader())
+    const { leader, attachment, clock } = this.#deps
+    const leads = leader()
+    // An attached machine asks its holder. Only with a wrong clock does it ask the leader, who names such clocks to all.
+    const isWrong = this.#keeper.isKnown && !areTogether(clock.machine.wallMs(), clock.wallMs())
+    return this.#viewUnder(leads === undefined || isWrong ? leads : (attachment?.()?.holders[0] ?? leads))
   }
 
   #viewUnder(leader: PeerId | undefined): TimeView {

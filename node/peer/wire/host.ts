@@ -64,13 +64,19 @@ const tcpOptions = { dialOpts: socketOptions, listenOpts: socketOptions, inbound
 
 export class Host {
   readonly #node: Node
+  readonly #byPeer: ConnectionsByPeer
   readonly #gossipStreams: GossipStreams
   readonly #copies: Copies<Connection> | undefined
+  /** Those with whom a connection or a stream was opened since `takeUnused`. */
+  readonly #used = new Set<PeerId>()
 
-  private constructor(node: Node, gossipStreams: GossipStreams, copies: Copies<Connection> | undefined) {
+  private constructor(node: Node, byPeer: ConnectionsByPeer, gossipStreams: GossipStreams, copies: Copies<Connection> | undefined) {
     this.#node = node
+    this.#byPeer = byPeer
     this.#gossipStreams = gossipStreams
     this.#copies = copies
+    node.addEventListener('connection:open', ({ detail }) => this.#used.add(detail.remotePeer.toString()))
+    node.addEventListener('peer:disconnect', ({ detail }) => this.#used.delete(detail.toString()))
   }
 
   /** Makes and starts a host. Throws SHOAL_LISTEN_FAILED. */
@@ -98,6 +104,7 @@ export class Host {
       },
       start: false,
     })
+    const byPeer = indexConnections(node)
     boundStrangers(node, trust, options.crowded ?? (() => undefined))
     const { copies, run } = options
     node.addEventListener('connection:open', ({ detail }) => void copies?.admits(detail.remotePeer.toString(), detail))
@@ -110,7 +117,7 @@ export class Host {
       await node.stop()
       throw listenFailed.make({ addresses: options.listen }, error)
     }
-    return new Host(node, gossipStreams, copies)
+    return new Host(node, byPeer, gossipStreams, copies)
   }
 
   /** Throws on a host without a topic. */
@@ -142,7 +149,11 @@ export class Host {
   /** Answers streams of a protocol, at most so many at once on a connection. */
   handle(protocol: string, handler: (from: PeerId, stream: Stream) => void, maxInboundStreams = maxStreamsPerProtocol): Promise<void> {
     const limits = { maxInboundStreams, maxOutboundStreams: maxStreamsPerProtocol }
-    return this.#node.handle(protocol, (stream: Stream, connection: Connection) => whenAdmitted(this.#copies, connection, stream, () => handler(connection.remotePeer.toString(), lazyWindow(heardOnly(stream)))), limits)
+    return this.#node.handle(protocol, (stream: Stream, connection: Connection) => {
+      const from = connection.remotePeer.toString()
+      this.#used.add(from)
+      return whenAdmitted(this.#copies, connection, stream, () => handler(from, lazyWindow(heardOnly(stream))))
+    }, limits)
   }
 
   connected(peer: PeerId): boolean {
@@ -153,6 +164,7 @@ export class Host {
   async open(peer: PeerId, addresses: readonly string[], protocol: string): Promise<Stream> {
     const open = this.#connections(peer)
     const connection = open.find((one) => this.#copies?.isSettled(one) !== false) ?? open[0] ?? await this.#dial(peer, addresses)
+    this.#used.add(peer)
     const isAdmitted = this.#copies?.admits(peer, connection) ?? true
     if (isAdmitted !== true && !(await isAdmitted)) throw new ConversationEnded('another machine shows the key of this peer')
     return heardOnly(await connection.newStream(protocol, { signal: AbortSignal.timeout(requestTimeoutMs), maxOutboundStreams: maxStreamsPerProtocol }))
@@ -170,6 +182,13 @@ export class Host {
     if (surplus.some(({ streams }) => streams.some(({ protocol }) => protocol === spared))) return 'later'
     for (const connection of surplus) connection.abort(new Error('another connection is kept'))
     return undefined
+  }
+
+  /** Connected peers with whom neither side has opened a stream since the last call. */
+  takeUnused(): readonly PeerId[] {
+    const unused = this.#node.getPeers().map(String).filter((peer) => !this.#used.has(peer))
+    this.#used.clear()
+    return unused
   }
 
   /** Ends all connections with a peer at once. */
@@ -212,9 +231,26 @@ export class Host {
 
   /** Open connections with a peer, the newest first. */
   #connections(peer: PeerId): Connection[] {
-    const open = this.#node.getConnections().filter(({ status, remotePeer }) => status === 'open' && remotePeer.toString() === peer)
+    const open = [...this.#byPeer.get(peer) ?? []].filter(({ status }) => status === 'open')
     return open.sort((a, b) => b.timeline.open - a.timeline.open)
   }
+}
+
+type ConnectionsByPeer = ReadonlyMap<PeerId, ReadonlySet<Connection>>
+
+/** A holder has hundreds, and looks for a peer's with each question. To be called before anybody else listens for connections. */
+function indexConnections(node: Node): ConnectionsByPeer {
+  const byPeer = new Map<PeerId, Set<Connection>>()
+  node.addEventListener('connection:open', ({ detail }) => {
+    const peer = detail.remotePeer.toString()
+    if (detail.status === 'open') byPeer.set(peer, (byPeer.get(peer) ?? new Set<Connection>()).add(detail))
+  })
+  node.addEventListener('connection:close', ({ detail }) => {
+    const peer = detail.remotePeer.toString()
+    byPeer.get(peer)?.delete(detail)
+    if (byPeer.get(peer)?.size === 0) byPeer.delete(peer)
+  })
+  return byPeer
 }
 
 /** Strangers neither crowd members out nor leave a trace: what libp2p notes of a peer it would keep for hours. */

@@ -33,7 +33,7 @@ type State =
 export class Lane {
   readonly #deps: LaneDeps
   /** Reconnect although there is nothing to say. */
-  readonly #eager: boolean
+  #eager: boolean
   #state: State = { kind: 'idle' }
   #queue: Uint8Array[] = []
   #queueBytes = 0
@@ -53,6 +53,15 @@ export class Lane {
   /** Whether its first dial is still under way. */
   get isNew(): boolean {
     return this.#isNew && this.#state.kind === 'opening'
+  }
+
+  /** From now on it reconnects although there is nothing to say, or does so no more. */
+  setEager(eager: boolean): void {
+    this.#eager = eager
+    if (eager && this.#state.kind === 'idle') this.#open()
+    if (eager || this.#state.kind !== 'expecting') return
+    this.#state.timer.cancel()
+    this.#state = { kind: 'idle' }
   }
 
   /** Queues a message. */

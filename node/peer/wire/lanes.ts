@@ -12,7 +12,7 @@ import type { Logger } from '../../base/logger.ts'
 import { FrameReader, joinFrames } from './frames.ts'
 import type { Host } from './host.ts'
 import { lossOf } from './dial-failure.ts'
-import { frameMaxBytes, fullMeshPeers, helloMaxBytes, helloTimeoutMs, maxMessageStreams, mergeDelayMs, newcomerMs } from '../limits.ts'
+import { frameMaxBytes, fullMeshPeers, helloMaxBytes, helloTimeoutMs, maxMessageStreams, mergeDelayMs, newcomerMs, unusedConnectionMs } from '../limits.ts'
 import { Lane } from './lane.ts'
 import { readLineage, type LeftIncarnation, type Lineage } from '../lineage.ts'
 import { parseObject } from '../records.ts'
@@ -74,12 +74,16 @@ export class Lanes {
   readonly #lanes = new Map<PeerId, Lane>()
   /** Those whose lanes connect also when there is nothing to say. */
   readonly #connected = new Set<PeerId>()
+  /** In a large cluster, all that this machine stays connected with. */
+  #needed: ReadonlySet<PeerId> | undefined
+  #nextSweepMs = 0
   readonly #inbound = new Map<PeerId, Stream>()
   readonly #merges = new Map<PeerId, Timer>()
   readonly #waking = new Waking(ownThreadBusyMs)
   #certificate: string
   /** A save that ends after the stop still has something to send; a lane for it would dial for ever. */
   #stopped = false
+  #started = false
 
   constructor(deps: LanesDeps, options: LanesOptions, events: LanesEvents) {
     this.#deps = deps
@@ -107,6 +111,7 @@ export class Lanes {
       else this.#forget(peer)
     })
     await host.handle(messageProtocol, (from, stream) => this.#accept(from, stream), maxMessageStreams)
+    this.#started = true
     for (const peer of trust.peers()) this.#ensure(peer)
   }
 
@@ -115,9 +120,34 @@ export class Lanes {
   }
 
   tick(): void {
-    const asleepMs = this.#waking.tick(this.#deps.clock.bootMs())
+    const nowMs = this.#deps.clock.bootMs()
+    const asleepMs = this.#waking.tick(nowMs)
     if (asleepMs !== undefined) this.#connectAnew(asleepMs)
     for (const lane of this.#lanes.values()) lane.tick()
+    if (nowMs >= this.#nextSweepMs) this.#sweep(nowMs)
+  }
+
+  /** From now on it stays connected with these only, and dials others when it has something to say. Undefined: as in a small cluster. */
+  keepOnly(peers: readonly PeerId[] | undefined): void {
+    if (peers === undefined && this.#needed === undefined) return
+    this.#needed = peers === undefined ? undefined : new Set(peers)
+    this.#connected.clear()
+    for (const [peer, lane] of this.#lanes) {
+      const staysConnected = this.#staysConnected(peer)
+      if (staysConnected) this.#connected.add(peer)
+      lane.setEager(staysConnected)
+    }
+    if (!this.#started) return
+    const { host, trust } = this.#deps
+    for (const peer of peers ?? trust.peers()) this.#ensure(peer, this.#role === 'guest' || host.connected(peer) ? 0 : newcomerMs)
+  }
+
+  /** Only the attached side closes connections: a holder cannot know who keeps one in reserve. */
+  #sweep(nowMs: number): void {
+    const needed = this.#needed
+    this.#nextSweepMs = nowMs + unusedConnectionMs
+    if (needed === undefined || this.#role !== 'guest') return
+    for (const peer of this.#deps.host.takeUnused()) if (!needed.has(peer)) this.#forget(peer)
   }
 
   /** The others have given their connections with a sleeping machine up, and TCP would take many seconds to find that out. */
@@ -159,12 +189,13 @@ export class Lanes {
   }
 
   #ensure(peer: PeerId, expectedMs = 0): void {
-    if (peer !== this.#self && !this.#stopped && this.#staysConnected(peer)) this.#lane(peer, expectedMs)
+    if (peer !== this.#self && !this.#stopped && this.#deps.trust.trusted(peer) && this.#staysConnected(peer)) this.#lane(peer, expectedMs)
   }
 
   /** Guests take no place from those that hold the state, and have nothing to say to each other. */
   #staysConnected(peer: PeerId): boolean {
     const { trust } = this.#deps
+    if (this.#needed !== undefined) return this.#needed.has(peer)
     const isGuest = trust.isGuest(peer)
     if (isGuest && trust.isGuest(this.#self)) return false
     return [...this.#connected].filter((other) => trust.isGuest(other) === isGuest).length < fullMeshPeers
