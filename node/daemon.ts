@@ -7,7 +7,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { required } from '../protocol/base/assert.ts'
 import { seededRandom } from '../protocol/base/random.ts'
-import type { PeerRole } from '../protocol/base/roles.ts'
+import { isFollower, type PeerRole } from '../protocol/base/roles.ts'
 import type { Clock } from './base/clock.ts'
 import { ClusterClock } from './base/cluster-clock.ts'
 import type { ClusterNetwork } from './base/cluster-network.ts'
@@ -108,7 +108,7 @@ class Daemon {
   /** What runs, in the order in which it was started. */
   readonly #running: Startable[] = []
   #member: Member | undefined
-  /** What the control socket of a witness or a guest answers. */
+  /** What the control socket of a witness, a guest or a follower answers. */
   #lesser: ControlRoutes | undefined
   #meeting: Meeting | undefined
   #joining = false
@@ -316,6 +316,7 @@ class Daemon {
       const [{ runGuest }] = await Promise.all([import('./daemon/guest.ts'), peer.time.known(timeKnownMs)])
       this.#lesser = await runGuest(deps, this.#options, address)
       settle(trim)
+      if (isFollower(peer.identity.file)) this.#tune()
       loaded()
       return
     }
@@ -327,10 +328,16 @@ class Daemon {
     const { runWorks } = await import('./works/run-works.ts')
     await runWorks({ ...deps, ranges: location.network, holders: async () => (await copying.station()).holders }, api, this.#options.apiPort, objects)
     settle(trim)
+    this.#tune()
+    loaded()
+  }
+
+  /** For a daemon that has bursts of work: its heap gets room for them, and gives that back afterwards. */
+  #tune(): void {
+    const { clock, logger } = this.#ground
     const afterBurst = { rememberedMs: historyGoneMs, collected: () => void trimAfterBurst(logger.child('daemon')) }
     const tuning = [adaptHeapGrowth(clock, afterBurst), deferTurbofan(clock)]
     for (const timer of tuning) this.#running.push({ start: () => Promise.resolve(), stop: () => Promise.resolve(timer.cancel()) })
-    loaded()
   }
 
   #role(): PeerRole {

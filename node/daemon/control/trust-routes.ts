@@ -1,5 +1,5 @@
 // What the control socket answers about who belongs to the cluster as what: invitations, and the trust in a machine that is there.
-import { peerRole } from '../../../protocol/base/roles.ts'
+import { isFollower, peerRole } from '../../../protocol/base/roles.ts'
 import { guestLevel } from '../../../protocol/message/limits.ts'
 import { delay } from '../../base/clock.ts'
 import { noAgreement } from '../../peer/errors.ts'
@@ -7,6 +7,7 @@ import { deleteInvitation, invite, listInvitations, manageTimeoutMs } from '../.
 import type { RemovalDeps } from '../../peer/joining/removal.ts'
 import { changeTrust } from '../../peer/joining/trust-change.ts'
 import type { Peer } from '../../peer/peer.ts'
+import { readPeerNamed } from '../../peer/records.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import { levelLookMs, newClusterLevelMs } from '../limits.ts'
 import { type ControlRoutes } from './control-server.ts'
@@ -48,6 +49,7 @@ export function trustRoutes({ peer, manage, holders }: TrustParts): ControlRoute
         const isDone = !trusted && argument === peer.identity.file.name && peer.role.confirmed === 'guest'
         if (!isDone || !noAgreement.is(error)) throw error
       })
+      return isFollower(readPeerNamed(manage.store, argument)) ? { follows: true } : undefined
     },
   }
 }
