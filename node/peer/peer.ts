@@ -115,7 +115,7 @@ export class Peer implements Startable {
     this.works = new Works(self)
     this.lease = new OwnLease(self, clock)
     this.time = new ClusterTime({
-      store, clock, logger, metrics, file: () => this.identity.file, leader: () => this.status()?.leader, moved: () => this.renewal.doubt(),
+      store, clock, logger, metrics, file: () => this.identity.file, leader: () => this.status()?.leader, attachment: () => this.status()?.attachment, moved: () => this.renewal.doubt(),
       ask: (to, frame) => this.ask(to, frame), commit: (transaction, timeoutMs) => this.commit(transaction, timeoutMs), send: (order) => this.#link?.send(order),
     }, self)
     const counter = new ProposalCounter(deps.directory.counter, file.ran > 0 ? afterLoss(clock.wallMs()) : 1)
@@ -132,12 +132,12 @@ export class Peer implements Startable {
     this.#asking = new Asking({ clock, send: (order) => this.#link?.send(order) })
     const ask = this.ask = this.#asking.ask.bind(this.#asking)
     const refusals = new Refusals({ clock, logger, metrics })
-    this.#others = new Others({ members: this.members, peers: () => this.#peers, known: () => this.identity.file.peers }, self)
+    this.#others = new Others({ members: this.members, peers: () => this.#peers, known: () => this.identity.file.peers, attached: () => this.status()?.attachment?.holders }, self)
     this.#fullPeers = new FullPeers({ clock, ask, peers: () => this.#others.full() })
-    this.#guest = file.role === 'guest' ? new Guest({ store, clock, ask, peers: this.#fullPeers, changed: () => this.#applied(true) }, self) : undefined
+    this.#guest = file.role === 'guest' ? new Guest({ store, clock, ask, peers: this.#fullPeers, isShort: deps.machine === undefined, changed: () => this.#applied(true) }, self) : undefined
     this.#guestDesk = file.role === 'peer' ? new GuestDesk({
       store, clock, ask, commit, leader: () => this.status()?.leader, barrier: (timeoutMs) => this.agreed.barrier(timeoutMs),
-      guests: () => (this.status()?.leader === self ? this.#others.liveGuests() : []),
+      guests: () => (this.status()?.leader === self ? this.#others.liveGuests() : []), attached: () => this.status()?.attachment?.machines,
     }) : undefined
     this.role = new OwnRole({ clock, peers: this.#fullPeers, changed: (role) => void this.#takeRole(role) }, storedRole(file))
     this.copies = new KeyCopies(clock)
