@@ -19,7 +19,7 @@ import { alreadyMember, guestOnly } from './errors.ts'
 import { ApiPassage } from './guests/api-passage.ts'
 import { Passing } from './guests/commands.ts'
 import { followerRoutes, namedInState, withFindingsOfState } from './guests/follower-routes.ts'
-import { fullPeerHosts, fullPeers, holdersToAsk } from './guests/full-peers.ts'
+import { attachedHosts, fullPeerHosts, fullPeers, holdersToAsk } from './guests/full-peers.ts'
 import { leaveAsGuest, moveOffGuest } from './guests/guest-leaving.ts'
 import { askStatus } from './guests/guest-status.ts'
 import type { NamedImages } from './images/keeper.ts'
@@ -38,8 +38,9 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
   const { apiPort } = options
   recordProcess(metrics, clock, version)
   const hosts = (): readonly string[] => fullPeerHosts(peer, (bound) => random.integer(bound))
+  const serverAt = (host: string): string => `https://${host}:${apiPort}`
   const api = remoteTransport({
-    servers: () => hosts().map((host) => `https://${host}:${apiPort}`),
+    servers: () => hosts().map(serverAt), attached: () => attachedHosts(peer).map(serverAt),
     credentials: () => ({
       ca: peer.identity.authority, certificate: peer.identity.node.certificate, key: peer.identity.node.privateKey,
       dial: (target, refuse) => dialMachine(target, clock, refuse),

@@ -42,6 +42,12 @@ export class Passing {
     this.#deps = deps
   }
 
+  /** Whether any holder may answer, as far as this machine knows. */
+  isInReach(): boolean {
+    const holders = this.#deps.holders()
+    return this.#deps.membership.members().some(({ name, state }) => holders.includes(name) && (state === 'alive' || state === 'suspect'))
+  }
+
   /**
    * The answer of the first holder that takes the connection. No other is asked after that: the command may have been done. `about` is
    * the machine that it concerns, which is asked last. Throws SHOAL_NO_HOLDER, SHOAL_OTHER_PEER_FAILED.

@@ -11,7 +11,7 @@ import { holderAnswerMs } from '../limits.ts'
 import type { Passing } from './commands.ts'
 
 export interface FollowerParts {
-  readonly passing: Pick<Passing, 'pass'>
+  readonly passing: Pick<Passing, 'pass' | 'isInReach'>
   readonly clock: Clock
   readonly access: Pick<ClusterAccess, 'adminKubeconfig' | 'sharedApi'>
   /** Where people reach the API through this machine. */
@@ -22,6 +22,7 @@ export interface FollowerParts {
 
 /** What a holder answers to a question; undefined if none does in time, so that what a follower knows itself is shown all the same. */
 async function askHolder<Answer>({ passing, clock }: Pick<FollowerParts, 'passing' | 'clock'>, target: string): Promise<Answer | undefined> {
+  if (!passing.isInReach()) return undefined
   const ask = async (): Promise<Answer | undefined> => {
     try {
       const answer = await passing.pass({ method: 'GET', target })

@@ -42,3 +42,9 @@ export function fullPeerHosts(peer: Known, below: (bound: number) => number): re
   const living = [...alive.slice(first), ...alive.slice(0, first), ...hosts('suspect')]
   return [...new Set(living.length > 0 ? living : hosts('dead', 'left'))]
 }
+
+/** Where the holders are reached to which this machine is attached, the best first; none in a small cluster. */
+export function attachedHosts(peer: Pick<Peer, 'peers' | 'status'>): readonly string[] {
+  const attached = peer.status()?.attachment?.holders ?? []
+  return attached.flatMap((holder) => hostsOf(peer.peers().find((record) => record.peer === holder)?.addresses ?? []))
+}

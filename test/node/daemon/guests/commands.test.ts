@@ -70,7 +70,10 @@ describe('daemon / commands of followers', () => {
     }
     await control.start()
   })
-  beforeEach(() => { holders = ['ant', 'bee'] })
+  beforeEach(() => {
+    holders = ['ant', 'bee']
+    for (const name of [...holders, 'impostor']) membership.set(name, 'alive')
+  })
   after(async () => {
     await control.stop()
     for (const server of servers) server.close().closeAllConnections()
@@ -116,6 +119,11 @@ describe('daemon / commands of followers', () => {
     holders = ['impostor']
     deepEqual(JSON.parse((await ask('GET', '/status'))[1]), ownStatus())
     equal(JSON.parse((await ask('POST', '/backup'))[1]).code, 'SHOAL_NO_HOLDER')
+  })
+
+  it('status waits for no holder that seems dead', async () => {
+    for (const name of holders) membership.set(name, 'dead')
+    deepEqual(JSON.parse((await ask('GET', '/status'))[1]), ownStatus())
   })
 
   it('a command ends with the death of its holder, and is not given to another', async () => {
