@@ -213,7 +213,7 @@ class NodeKubelet implements Kubelet {
       pressures: () => readMachinePressures(this.#readerDeps()), containerMetrics: async () => containerMetricsText(await readContainers(this.#readerDeps())), probeMetrics: () => probeMetricsText([...this.#workers.values()]),
       healthMetrics: () => expositionText([{ name: 'kubernetes_healthcheck', type: 'gauge', help: 'Whether a check of health passes (1) or fails (0).', samples: [{ labels: { name: 'pleg', type: 'healthz' }, value: this.#relist.healthy ? 1 : 0 }] }]),
     }, options)
-    this.#agent = new NodeAgent({ ...deps, client: this.#client, images: this.#images, pressure: this.#pressure, devices: () => this.#devices.amounts(), runtimeHealthy: () => this.#relist.healthy }, options)
+    this.#agent = new NodeAgent({ ...deps, client: this.#client, node, images: this.#images, pressure: this.#pressure, devices: () => this.#devices.amounts(), runtimeHealthy: () => this.#relist.healthy }, options)
   }
 
   async start(): Promise<void> {

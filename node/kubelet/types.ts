@@ -16,6 +16,8 @@ import type { VolumeInstants } from './volumes/instant/types.ts'
 import type { UndoReach } from './volumes/kept/folder-keeper.ts'
 
 export interface KubeletDeps {
+  /** How many machines the cluster has; few when absent. */
+  readonly machines?: () => number
   /** As `system:node:<name>`, in the group `system:nodes`. */
   readonly transport: Transport
   /** As somebody who may read all volumes and write their finalizers: a node's own rights do not reach so far. */
