@@ -15,11 +15,13 @@ export const benchVerb: Verb = {
   flags: [
     ['--json', 'one JSON object with every figure and its bound'],
     ['--quick', 'fewer rounds: whether it works, not how well'],
+    ['--only <stages>', 'only these stages of api, such as create1,watch1000,quota'],
+    ['--machines <n>', 'for size: how many hollow machines its real cluster has (default 1000)'],
     ['--home <folder>', 'measure the running cluster of this folder instead of a fresh one (api, heal, idle, pods, pressure, scale, start)'],
   ],
   examples: ['shoal bench start', 'shoal bench heal --json', 'shoal bench idle --quick --home /var/opt/shoal'],
   run: (context, [name = ''], flags) => {
     if (!benches.some((known) => known === name)) throw badArgument.make({ argument: name, expected: `one of ${benches.join(', ')}` })
-    return runScript(context, join(folder, `${name}.ts`), wordsOf(flags, ['json', 'quick', 'home']))
+    return runScript(context, join(folder, `${name}.ts`), wordsOf(flags, ['json', 'quick', 'home', 'machines', 'only']))
   },
 }

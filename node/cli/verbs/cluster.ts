@@ -179,8 +179,10 @@ export const peerTrustVerb: Verb = {
   examples: ['shoal peer trust beta', 'shoal peer trust beta --revoke && shoal keys rotate'],
   run: async (context, [name = ''], flags) => {
     const trusted = flags['revoke'] !== true
-    await askDaemon(context, flags, { method: 'PUT', path: `/peers/${encodeURIComponent(name)}`, body: { trusted } })
-    if (trusted) context.out(`${name} is trusted: it gets the state and the keys, and may vote`)
+    // A daemon of an earlier version answers nothing.
+    const answer = await askDaemon<{ readonly follows?: true } | null | undefined>(context, flags, { method: 'PUT', path: `/peers/${encodeURIComponent(name)}`, body: { trusted } })
+    if (answer?.follows === true) context.out(`${name} is trusted: it follows, and gets the state and the keys when the cluster needs it to`)
+    else if (trusted) context.out(`${name} is trusted: it gets the state and the keys, and may vote`)
     else {
       context.out(`${name} is a guest: its daemon starts again, and deletes state and keys from its disk`)
       context.out('If somebody may have copied them before, replace the keys, which also ends kubeconfigs that were made there: shoal keys rotate')
