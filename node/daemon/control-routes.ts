@@ -33,7 +33,7 @@ import { pressureFindings } from './control/pressure-findings.ts'
 import { rebootFindings } from '../upgrade/reboots/findings.ts'
 import { readReboots } from '../upgrade/reboots/records.ts'
 import { rotationRoutes } from './control/rotation-routes.ts'
-import { survivorRoutes } from './control/survivor-routes.ts'
+import { type ExamineNetwork, survivorRoutes } from './control/survivor-routes.ts'
 import { trustRoutes } from './control/trust-routes.ts'
 import { volumeContentRoutes } from './control/volume-content-routes.ts'
 import { claimsAt, volumeRoutes } from './control/volume-routes.ts'
@@ -64,7 +64,7 @@ export interface MemberParts {
   /** Has other peers take the images that would be lost with this one. Throws SHOAL_PEER_HOLDS_IMAGES. */
   readonly handOverImages?: () => Promise<void>
   /** What is wrong between Pods. */
-  readonly examineNetwork?: () => Promise<DoctorReport['findings']>
+  readonly examineNetwork?: ExamineNetwork
   /** Drains this peer and takes it out of the cluster, unless others did; the daemon forgets who it was, and ends soon after. */
   readonly leave: () => Promise<void>
 }
@@ -77,7 +77,7 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
     ...pressureFindings(access.nodes()),
     ...rebootFindings(readReboots(store), peer.peers(), clock.wallMs()),
   ]
-  const examine = async (): Promise<DoctorReport['findings']> => [...ofState(), ...await parts.examineNetwork?.() ?? []]
+  const examine: ExamineNetwork = async (isExamined) => [...ofState(), ...await parts.examineNetwork?.(isExamined) ?? []]
   return {
     'GET /state': () => Promise.resolve(stateOf(name, 'member')),
     'POST /init': refuse,

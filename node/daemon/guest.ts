@@ -85,7 +85,7 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
       clock.after(farewellMs, farewell)
     },
     ...shutdown.routes(),
-    ...doctorRoutes(peer, () => network.examine(), location, complete),
+    ...doctorRoutes(peer, (isExamined) => network.examine(isExamined), location, complete),
     ...(isFollower(file) ? followerRoutes({ ...asking, access, ownStatus, ownApi: () => `https://${location.host()}:${apiPort}` }) : ofGuest),
   }
 }

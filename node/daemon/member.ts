@@ -159,7 +159,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   const routes: ControlRoutes = {
     ...memberRoutes({
       store, peer, access, client, clock, manage, name, apiPort: options.apiPort, host: () => location.host(), archivesDirectory: archivesDirectory(options), leave, journal,
-      ranges: location.network, examineNetwork: () => network.examine(), location, handOverImages: () => imageKeeper.handOver(), holders: options.holders,
+      ranges: location.network, examineNetwork: (isExamined) => network.examine(isExamined), location, handOverImages: () => imageKeeper.handOver(), holders: options.holders,
     }),
     ...overlayRoutes({ store, commit: manage.commit, location, nodes: () => access.nodes() }),
     ...changes,

@@ -11,8 +11,8 @@ import type { Location } from '../location.ts'
 import { type ControlRoutes } from './control-server.ts'
 import { fieldOf } from '../../base/control.ts'
 
-/** What is wrong beside the peers' own ways; a witness has no Pods. */
-type ExamineNetwork = (isExamined: (node: string) => boolean) => Promise<DoctorReport['findings']>
+/** What is wrong beside the peers' own ways, on the ways to the Nodes that are examined; a witness has no Pods. */
+export type ExamineNetwork = (isExamined: (node: string) => boolean) => Promise<DoctorReport['findings']>
 
 /** What is known of the tunnel and the machine's networks. */
 type Located = Pick<Location, 'examine' | 'paths'>
