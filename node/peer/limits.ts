@@ -315,6 +315,9 @@ export const tableNewsMs = 200
 export const attachedNewsMs = 3_000
 export const tableAskAttachedMs = 60_000
 
+/** A machine that no full peer answers asks so many followers for the table, and others the next time. */
+export const followersAsked = 3
+
 /** Whoever may have another role in the cluster asks again after this long, while nobody knows for sure. */
 export const roleAskMs = 1_000
 

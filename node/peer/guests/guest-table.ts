@@ -9,7 +9,7 @@ import type { Clock } from '../../base/clock.ts'
 import type { StateStore } from '../../store/types.ts'
 import { tableWritesMost } from '../limits.ts'
 import type { FullPeers } from './full-peers.ts'
-import { readTableAnswer, tableQuestion } from './table-messages.ts'
+import { readTableAnswer, tableAnswer, tableQuestion } from './table-messages.ts'
 import { partOf, tableOf, type TablePart } from './table.ts'
 
 /** In whose name the rows are applied; nobody has this id. */
@@ -19,6 +19,8 @@ export interface GuestTableDeps {
   readonly store: StateStore
   readonly clock: Pick<Clock, 'wallMs'>
   readonly peers: Pick<FullPeers, 'ask'>
+  /** Some followers, whose copies do if no full peer answers: all that held the state may have been replaced while this machine was off. */
+  readonly followers?: () => Pick<FullPeers, 'ask'>
   /** This machine has no network of its own that would need the addresses of other followers and guests. */
   readonly isShort?: boolean
   /** The table, or who leads, is another one. */
@@ -53,13 +55,23 @@ export class GuestTable {
     return this.#again
   }
 
+  /** The answer to somebody who has the parts `have`, from this copy. */
+  tell(have: unknown): Uint8Array {
+    return tableAnswer(this.#parts, have, { timeMs: this.#deps.store.appliedTimeMs(), leader: undefined })
+  }
+
   #begin(): Promise<boolean> {
     this.#looking = this.#look().finally(() => { this.#looking = undefined })
     return this.#looking
   }
 
   async #look(): Promise<boolean> {
-    const { store, clock, peers, changed, isShort } = this.#deps
+    const { peers, followers } = this.#deps
+    return await this.#lookAt(peers) || (followers !== undefined && await this.#lookAt(followers()))
+  }
+
+  async #lookAt(peers: Pick<FullPeers, 'ask'>): Promise<boolean> {
+    const { store, clock, changed, isShort } = this.#deps
     const came = new Map<number, TablePart>()
     const parts = (): readonly TablePart[] => this.#parts.map((part, number) => came.get(number) ?? part)
     // A table from the future is older than any: the agreed time was set back since.

@@ -2,14 +2,15 @@
 // peers agree what it writes of itself. It asks every few seconds, and sooner while its lease is not renewed or it is not in the table yet.
 // In a large cluster its holder tells it of changes, and it asks seldom.
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { isFollower } from '../../../protocol/base/roles.ts'
 import type { EngineStatus } from '../../../protocol/engine/types.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { StateStore } from '../../store/types.ts'
-import { tableAskAgainMs, tableAskAttachedMs, tableAskMs } from '../limits.ts'
-import { peerKeyOf } from '../records.ts'
+import { followersAsked, tableAskAgainMs, tableAskAttachedMs, tableAskMs } from '../limits.ts'
+import { parseObject, peerKeyOf, readPeer, readPeers } from '../records.ts'
 import type { Reply } from '../writes/asking.ts'
-import type { FullPeers } from './full-peers.ts'
+import { FullPeers } from './full-peers.ts'
 import { GuestTable, type GuestTableDeps } from './guest-table.ts'
 import { GuestWrites } from './guest-writes.ts'
 import { news } from './table-news.ts'
@@ -32,12 +33,13 @@ export class Guest {
   #hasLeader = false
   /** The one that hears its heartbeats, in a large cluster. */
   #holder: PeerId | undefined
+  #followersAsked = 0
   #isOver = false
 
   constructor(deps: GuestDeps, self: PeerId) {
     this.#deps = deps
     this.#self = self
-    this.#table = new GuestTable(deps)
+    this.#table = new GuestTable({ ...deps, followers: () => this.#nextFollowers() })
     this.#writes = new GuestWrites({ ...deps, look: () => this.#table.look() })
   }
 
@@ -51,8 +53,21 @@ export class Guest {
     return this.#writes.commit(transaction, timeoutMs)
   }
 
-  /** The answer to a full peer that tells of a change; undefined when the frame says something else. */
+  /** Those that come next in the table, beginning behind this machine. */
+  #nextFollowers(): FullPeers {
+    const records = readPeers(this.#deps.store)
+    const own = records.findIndex(({ peer }) => peer === this.#self)
+    const followers = [...records.slice(own + 1), ...records.slice(0, Math.max(0, own))].filter(isFollower)
+    const from = this.#followersAsked < followers.length ? this.#followersAsked : 0
+    const next = followers.slice(from, from + followersAsked).map(({ peer }) => peer)
+    this.#followersAsked = from + next.length
+    return new FullPeers({ ...this.#deps, peers: () => next })
+  }
+
+  /** The answer to a full peer that tells of a change, and a follower's to whoever asks for the table; undefined when the frame says something else. */
   answer(frame: Uint8Array): Uint8Array | undefined {
+    const { what, have } = parseObject(frame) ?? {}
+    if (what === 'table' && isFollower(readPeer(this.#deps.store, this.#self))) return this.#table.tell(have)
     if (!news.equals(frame)) return undefined
     void this.look()
     return new Uint8Array()

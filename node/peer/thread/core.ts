@@ -201,7 +201,7 @@ export class Core {
     }, { self: key.peerId, cluster })
     const finding = this.#options.wireGuardPort !== undefined ? undefined : new Finding({
       logger, key, cluster, multicast: joinMulticast, listens: () => host.addresses(), addresses: () => this.#ownAddresses(host),
-      isMissed: (peer) => this.#trust.trusted(peer) && !host.connected(peer),
+      isMissed: (peer) => this.#trust.trusted(peer) && !host.connected(peer) && !(this.#trust.isGuest(peer) && isLarge(this.#system)),
       found: ({ peer, addresses }) => this.#book.called(peer, addresses),
     })
     this.#running = { host, log, driver, lanes, snapshots, questions, finding, self: key.peerId }

@@ -58,10 +58,15 @@ export class Lane {
   /** From now on it reconnects although there is nothing to say, or does so no more. */
   setEager(eager: boolean): void {
     this.#eager = eager
-    if (eager && this.#state.kind === 'idle') this.#open()
+    if (eager) this.greet()
     if (eager || this.#state.kind !== 'expecting') return
     this.#state.timer.cancel()
     this.#state = { kind: 'idle' }
+  }
+
+  /** Says hello, although there is nothing else to say. idle -> opening. */
+  greet(): void {
+    if (this.#state.kind === 'idle') this.#open()
   }
 
   /** Queues a message. */

@@ -308,6 +308,8 @@ export class Lanes {
     const verdict = this.#admit(from, typeof hello['certificate'] === 'string' ? hello['certificate'] : '')
     if (verdict !== 'member' || hello['incarnation'] === this.#cluster.incarnation) return verdict
     refusals.refused('otherIncarnation', from, { incarnation: hello['incarnation'] })
+    // It learns of ours from our hello, and nobody dials a follower or guest of a large cluster unbidden.
+    if (this.#role !== 'guest' && !this.#stopped) this.#lane(from).greet()
     const lineage = readLineage(hello)
     if (lineage !== undefined) this.#events.otherIncarnation(from, lineage)
     return 'stranger'

@@ -12,7 +12,7 @@ const crowd = 200
 
 describe('peer / guests / attachment', function () {
   this.timeout(900_000)
-  const cluster = new TestCluster({ holders: holders.length, threads: false })
+  let cluster = new TestCluster({ holders: holders.length })
   after(() => cluster.end())
 
   const stateAt = (observer: string, name: string): string | undefined => cluster.get(observer).peer.members.members().find((member) => member.name === name)?.state
@@ -60,9 +60,21 @@ describe('peer / guests / attachment', function () {
     await eventually('it has returned', () => holderOf('eel') === holder, patienceMs)
   })
 
+  it('followers find the holder that has gone on alone, and follow it', async () => {
+    const { incarnation } = cluster.get('eel').peer.identity.file
+    for (const name of holders.slice(1)) await cluster.kill(name)
+    await cluster.recover('ant')
+    const follows = (name: string): boolean => (cluster.peers.get(name)?.peer.identity.file.incarnation ?? incarnation) !== incarnation && isServed(name)
+    await eventually('all three follow', () => ['gnu', 'eel', 'fox'].every(follows), patienceMs)
+  })
+
   it(`${crowd} join at once, and start at once`, async () => {
     const names = Array.from({ length: crowd }, (_, at) => `crowd-${at}`)
-    await cluster.leader()
+    await cluster.end()
+    cluster = new TestCluster({ holders: holders.length })
+    await cluster.init('ant')
+    for (const name of holders.slice(1)) await cluster.join(name, 'ant')
+    await cluster.join('gnu', 'ant', 'guest')
     const invitation = await cluster.invite('ant', { ...oneDay, uses: crowd })
     await Promise.all(names.map((name) => joinCluster(cluster.directory(name), invitation, { name, addresses: [], hosts: [], zone: '' }, systemClock())))
     await Promise.all(names.map((name) => cluster.start(name)))

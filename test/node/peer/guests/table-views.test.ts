@@ -1,10 +1,13 @@
 // What followers and guests of a large cluster are told of the table, and who hears of which change.
 import { strict as assert } from 'node:assert'
 import { noMetrics } from '../../../../node/base/metrics.ts'
+import { FullPeers } from '../../../../node/peer/guests/full-peers.ts'
 import { GuestDesk } from '../../../../node/peer/guests/guest-desk.ts'
 import { GuestTable } from '../../../../node/peer/guests/guest-table.ts'
+import { Guest } from '../../../../node/peer/guests/guest.ts'
 import { attachedNewsMs, tableNewsMs } from '../../../../node/peer/limits.ts'
 import { clusterKey, levelKeyOf, levelsPrefix, peerKeyOf, putJson, readPeers, upgradeReportKeyOf } from '../../../../node/peer/records.ts'
+import type { Reply } from '../../../../node/peer/writes/asking.ts'
 import { memoryStore } from '../../../../node/store/memory.ts'
 import { sizeLevel } from '../../../../protocol/message/limits.ts'
 import type { Write } from '../../../../protocol/message/transaction.ts'
@@ -71,6 +74,26 @@ describe('peer / guests / table of a large cluster', () => {
     const guest = machine('gnu', true)
     await guest.look()
     assert.equal(readPeers(guest.store).length, 12)
+  })
+
+  it('comes from a follower to a machine that was off while all holders were replaced', async () => {
+    const { clock, write, rowsOf, machine } = made(10)
+    const [away, present] = [machine('f0', false), machine('f5', false)]
+    await away.look()
+    write({ kind: 'delete', key: peerKeyOf('ant') }, ...rowsOf('bee', 'peer'))
+    await present.look()
+    const ask = (to: string, frame: Uint8Array): Promise<Reply> => {
+      const answer = to === 'f5' ? follower.answer(frame) : undefined
+      return Promise.resolve(answer === undefined ? { why: 'it is gone' } : { frame: answer })
+    }
+    const deps = { clock, ask, peers: new FullPeers({ clock, ask, peers: () => ['ant'] }), changed: () => undefined }
+    const follower = new Guest({ ...deps, store: present.store }, 'f5')
+    const guest = new Guest({ ...deps, store: away.store }, 'f0')
+    const holders = (): readonly string[] => readPeers(away.store).filter(({ role }) => role === 'peer').map(({ name }) => name)
+    await guest.look()
+    assert.deepEqual(holders(), ['ant'])
+    await guest.look()
+    assert.deepEqual(holders(), ['bee'])
   })
 
   it('a holder tells a change only to those of its machines whose table it is, and many changes together', async () => {
