@@ -8,7 +8,7 @@ import type { Node } from '../../objects/generated/core-v1.ts'
 import { internalAddress } from '../../objects/node-address.ts'
 import type { Family } from '../../objects/services/ip-families.ts'
 import { retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
-import type { OutsideInterface, OverlayBackend } from './backend.ts'
+import type { OutsideInterface, OverlayBackend, OverlayNode } from './backend.ts'
 import { makeBridge } from './bridge.ts'
 import { type CniDirectories, configureCni, preferAddress, toldBefore } from './cni.ts'
 import { forward } from './forwarding.ts'
@@ -29,6 +29,14 @@ export interface OverlayOptions extends CniDirectories {
   readonly address: string
   /** Of a machine in the tunnel, which may get another one: an address of the interface towards other networks now. */
   readonly outsideAddress?: () => string
+}
+
+const overlayNode = (node: Node): OverlayNode => ({ name: node.metadata.name ?? '', address: internalAddress(node) ?? '', podCidr: node.spec?.podCIDR ?? '' })
+
+/** Most changes of a Node are of its status, and a sync goes through all Nodes. */
+function isSameWay(before: Node, after: Node): boolean {
+  const [one, other] = [overlayNode(before), overlayNode(after)]
+  return one.address === other.address && one.podCidr === other.podCidr
 }
 
 export class Overlay {
@@ -58,7 +66,10 @@ export class Overlay {
   start(families: readonly Family[]): void {
     this.#families = families
     const checking = every(this.#deps.clock, rulesCheckEveryMs, () => this.#check())
-    this.#endings.push(() => checking.cancel(), this.#deps.nodes.onChange(() => this.#syncing.changed()))
+    const endFollowing = this.#deps.nodes.onChange(({ kind, object, previous }) => {
+      if (kind === 'deleted' || previous === undefined || !isSameWay(previous, object)) this.#syncing.changed()
+    })
+    this.#endings.push(() => checking.cancel(), endFollowing)
     this.#syncing.changed()
   }
 
@@ -87,11 +98,7 @@ export class Overlay {
   }
 
   async #sync(): Promise<void> {
-    const nodes = this.#deps.nodes.cache.list().map((node) => ({
-      name: node.metadata.name ?? '',
-      address: internalAddress(node) ?? '',
-      podCidr: node.spec?.podCIDR ?? '',
-    }))
+    const nodes = this.#deps.nodes.cache.list().map(overlayNode)
     const own = nodes.find((node) => node.name === this.#options.nodeName)?.podCidr
     if (own === undefined || own === '') return
     if (this.#podCidr !== own || this.#isBroken) await this.#setUp(own)

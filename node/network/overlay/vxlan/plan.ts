@@ -53,11 +53,16 @@ function waysTo({ podCidr, gateway }: OverlayPeer, isDual: boolean): readonly Wa
   return [{ podCidr, gateway }, ...(second === undefined || device === undefined ? [] : [{ podCidr: second, gateway: device }])]
 }
 
+function without(peers: readonly OverlayPeer[], others: readonly OverlayPeer[]): readonly OverlayPeer[] {
+  const keyOf = ({ podCidr, address }: OverlayPeer): string => `${podCidr} ${address}`
+  const keys = new Set(others.map(keyOf))
+  return peers.filter((peer) => !keys.has(keyOf(peer)))
+}
+
 /** Lines for `ip -batch -` and `bridge -batch -` that lead from one set of peers to another. `isDual`: for IPv6 as well. */
 export function overlayChange(before: readonly OverlayPeer[], after: readonly OverlayPeer[], isDual = false): { readonly ip: readonly string[]; readonly bridge: readonly string[] } {
-  const same = (a: OverlayPeer, b: OverlayPeer): boolean => a.podCidr === b.podCidr && a.address === b.address
-  const gone = before.filter((peer) => !after.some((other) => same(peer, other)))
-  const come = after.filter((peer) => !before.some((other) => same(peer, other)))
+  const gone = without(before, after)
+  const come = without(after, before)
   return {
     ip: [
       ...gone.flatMap((peer) => waysTo(peer, isDual)).flatMap(({ podCidr, gateway }) => [`route del ${podCidr} dev ${deviceName}`, `neigh del ${gateway} dev ${deviceName}`]),

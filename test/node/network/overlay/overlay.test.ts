@@ -57,12 +57,28 @@ describe('network / overlay', () => {
       await begin()
       const before = routes()
       list = [node(1), node(3)]
-      changed()
+      changed({ kind: 'deleted', object: node(2), previous: node(2) })
       // The kernel is told of the way through the tunnel last.
       await until(() => leadsTo().length === 1)
       answer({ before, after: routes(), leadsTo: leadsTo(), forwards: readFileSync('/proc/sys/net/ipv4/ip_forward', 'utf8').trim(), errors })
     `)
     deepEqual(after, { before: ['10.244.2.0/24 via 10.244.2.0 onlink', '10.244.3.0/24 via 10.244.3.0 onlink'], after: ['10.244.3.0/24 via 10.244.3.0 onlink'], leadsTo: ['192.0.2.3'], forwards: '1', errors: [] })
+  })
+
+  it('a Node that gets another address is followed, and one whose status changes costs nothing', () => {
+    const after = onMachine(`
+      await begin()
+      let listed = 0
+      nodes.cache.list = () => { listed++; return list }
+      changed({ kind: 'updated', object: { ...node(2), status: { ...node(2).status, phase: 'Running' } }, previous: node(2) })
+      await new Promise(setImmediate)
+      const forStatus = listed
+      list = [node(1), { ...node(2), status: node(9).status }]
+      changed({ kind: 'updated', object: list[1], previous: node(2) })
+      await until(() => leadsTo().join() === '192.0.2.9')
+      answer({ forStatus, errors })
+    `)
+    deepEqual(after, { forStatus: 0, errors: [] })
   })
 
   it('Pods get addresses of this machine and packets that fit into the tunnel', () => {
@@ -119,7 +135,7 @@ describe('network / overlay', () => {
     deepEqual(onMachine(`
       await begin()
       list = [{ ...node(1), spec: { podCIDR: '10.244.9.0/24' } }]
-      changed()
+      changed({ kind: 'added', object: list[0] })
       await until(() => outsides.length > 1)
       answer([...ip('-o', '-4', 'addr', 'show', 'dev', 'shoal0').matchAll(/inet (\\S+)/g)].map((found) => found[1]))
     `), ['10.244.9.1/24'])
