@@ -4,6 +4,9 @@ import { addressRange, contains, plainNetwork } from '../address-ranges.ts'
 /** The length of its prefix. */
 export const nodeRangeBits = 24
 
+/** How many Nodes the cluster's range of Pods has room for. */
+export const nodesMost = (pods: string): number => 2 ** (nodeRangeBits - Number(pods.split('/')[1]))
+
 /** Whether a Node may have this range. It must be in its one plain form: by that text a range is known to be taken. */
 export function isNodeRange(podCidr: string, pods: string): boolean {
   const own = addressRange(podCidr)

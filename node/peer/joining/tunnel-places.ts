@@ -1,10 +1,12 @@
 // Gives a machine that joins its place in the tunnel, in the transaction of joining. Pure but for its reads.
+import type { PeerRole } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import type { Condition } from '../../../protocol/message/transaction.ts'
 import { tunnelLevel } from '../../../protocol/message/limits.ts'
 import { freeAddress } from '../../../protocol/paths/addresses.ts'
 import { peersPrefix, removedPrefix } from '../../../protocol/state/rows.ts'
 import { type ClusterNetwork, earlierNetwork } from '../../base/cluster-network.ts'
+import { nodesMost } from '../../objects/pods/node-range.ts'
 import type { StateReader } from '../../store/types.ts'
 import { movedTo } from '../addresses.ts'
 import { readClusterNetwork, readPeers } from '../records.ts'
@@ -37,14 +39,24 @@ export function misfit(store: StateReader, { level, tunnelKey }: Application): s
 }
 
 /** The location of a newcomer and the conditions under which it holds, or why it gets none. */
-export function placeNewcomer(store: StateReader, application: Application): { readonly location: Location; readonly conditions: readonly Condition[] } | { readonly why: string } {
+export type Placement = { readonly location: Location; readonly conditions: readonly Condition[] } | { readonly why: string }
+
+const remedy = (option: string): string =>
+  `A cluster's ranges never change: remove a machine (\`shoal peer remove\`), or make a new cluster with a wider ${option} and restore a backup of this one into it`
+
+/** `role`: a witness runs no Pods, and so needs no addresses for them. */
+export function placeNewcomer(store: StateReader, application: Application, role: PeerRole = 'peer'): Placement {
   const { addresses, tunnelKey: key = '' } = application
-  const { overlay, tunnel: range } = readClusterNetwork(store)
+  const { overlay, pods, tunnel: range } = readClusterNetwork(store)
+  const members = readPeers(store)
   const why = misfit(store, application)
   if (why !== undefined) return { why }
+  if (role !== 'witness' && members.filter((member) => member.role !== 'witness').length >= nodesMost(pods)) {
+    return { why: `the range of Pods, ${pods}, has room for ${nodesMost(pods)} machines, and is full. ${remedy('--pod-range')}` }
+  }
   if (range === undefined) return { location: { addresses }, conditions: [] }
   if (overlay !== 'wireguard') return { why: 'the cluster is moving between VXLAN and WireGuard; let `shoal overlay` finish first' }
-  const address = freeAddress(range, readPeers(store).flatMap(({ tunnel }) => tunnel?.address ?? []))
-  if (address === undefined) return { why: `all addresses of the tunnel's range ${range} are taken` }
+  const address = freeAddress(range, members.flatMap(({ tunnel }) => tunnel?.address ?? []))
+  if (address === undefined) return { why: `all addresses of the tunnel's range ${range} are taken. ${remedy('--tunnel-range')}` }
   return { location: locationOf(addresses, { address, key }), conditions: nobodyJoined(store, 1) }
 }

@@ -1,9 +1,10 @@
 // The place in the tunnel that a joiner gets: no two get the same, even at different desks, and no old build joins a network that it does not know.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import { defaultNetwork, earlierNetwork } from '../../../../node/base/cluster-network.ts'
+import { defaultNetwork, defaultTunnelRange, earlierNetwork } from '../../../../node/base/cluster-network.ts'
 import type { Application } from '../../../../node/peer/joining/join-messages.ts'
 import { placeNewcomer } from '../../../../node/peer/joining/tunnel-places.ts'
 import type { StateReader } from '../../../../node/store/types.ts'
+import { addressOf } from '../../../../protocol/paths/addresses.ts'
 import { firstFailing } from '../../../../protocol/state/conditions.ts'
 
 const member = (peer: string, host: number) => [`/shoal/peers/${peer}`, { peer, name: peer, tunnel: { address: `10.248.0.${host}`, key: `key of ${peer}` } }] as const
@@ -37,6 +38,18 @@ describe('peer / joining / places in the tunnel', () => {
     match(refusal(state({ ...earlierNetwork, pods: '172.20.0.0/16' }), { level: 4, tunnelKey: undefined }), /install a newer one/)
     match(refusal(state(defaultNetwork, member('a', 1)), { tunnelKey: 'key of a' }), /another member has this WireGuard key/)
     match(refusal(state({ ...defaultNetwork, overlay: 'vxlan' })), /is moving/)
+  })
+
+  it('the default ranges have room for 1,024 machines', () => {
+    const members = Array.from({ length: 1_024 }, (_, at) => [`/shoal/peers/m${at}`, { peer: `m${at}`, name: `m${at}`, tunnel: { address: addressOf(defaultTunnelRange, at + 1), key: `key ${at}` } }] as const)
+    equal(refusal(state(defaultNetwork, ...members.slice(1))), '')
+    match(refusal(state(defaultNetwork, ...members)), /10\.244\.0\.0\/14, has room for 1024 machines/)
+  })
+
+  it('a cluster whose range of Pods is full refuses a machine with what to do, and takes a witness', () => {
+    const full = state(undefined, ...Array.from({ length: 256 }, (_, at) => [`/shoal/peers/m${at}`, { peer: `m${at}`, name: `m${at}` }] as const))
+    match(refusal(full), /10\.244\.0\.0\/16, has room for 256 machines, and is full.* a wider --pod-range and restore a backup/)
+    ok('location' in placeNewcomer(full, application, 'witness'))
   })
 
   it('an older build joins a cluster of the released kind as before', () => {
