@@ -76,7 +76,12 @@ export class Location implements Startable, PeerMachine {
     const { Tunnelling } = await import('./tunnelling/tunnelling.ts')
     const address = addressBehind(this.#address)
     this.#tunnelling = new Tunnelling(
-      { clock, random, logger, hasQuorum: () => this.#peer?.agreed.quorum() === true, detour: (addresses) => this.#peer?.detour(addresses) },
+      {
+        clock, random, logger,
+        file: () => (this.#peer?.identity ?? identity).file,
+        hasQuorum: () => this.#peer?.agreed.quorum() === true,
+        detour: (addresses) => this.#peer?.detour(addresses),
+      },
       { settings: this.#settings, identity, network: this.network, place, address, file: directory.paths },
     )
     await this.#tunnelling.start()

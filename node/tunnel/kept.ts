@@ -2,7 +2,7 @@
 // running device as it is, and one that starts after a power cut knows where to dial. All of it is a hint: what is broken counts as absent.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { isHost } from '../../protocol/paths/endpoints.ts'
-import { type KeptPath, noRelay, type Target } from '../../protocol/paths/types.ts'
+import { type KeptPath, type MachineId, noRelay, type Target } from '../../protocol/paths/types.ts'
 import { fieldOf } from '../base/control.ts'
 import { expecting } from '../platform/failures.ts'
 
@@ -13,6 +13,8 @@ export interface Kept {
   readonly podCidrs: ReadonlyMap<string, string>
   /** Another machine was found to live with this one's key. */
   readonly isCopy: boolean
+  /** In a large cluster. */
+  readonly hub?: MachineId | undefined
 }
 
 /** Room for thousands of machines. */
@@ -27,10 +29,11 @@ function readTarget(value: unknown): Target | undefined {
   return transport === 'udp' || transport === 'tcp' ? { host, port, transport } : undefined
 }
 
+const isId = (value: unknown): value is MachineId => typeof value === 'number' && Number.isSafeInteger(value) && value > 0
+
 function readPath(value: unknown): KeptPath {
   const relay = fieldOf(value, 'relay')
-  const isRelay = typeof relay === 'number' && Number.isSafeInteger(relay) && relay > 0
-  return { relay: isRelay ? relay : noRelay, target: readTarget(fieldOf(value, 'target')) }
+  return { relay: isId(relay) ? relay : noRelay, target: readTarget(fieldOf(value, 'target')) }
 }
 
 function parsed(text: string): unknown {
@@ -45,15 +48,17 @@ function parsed(text: string): unknown {
 /** What a text says; nothing if it is broken. */
 export function parseKept(text: string): Kept {
   const value = parsed(text)
+  const hub = fieldOf(value, 'hub')
   return {
     paths: new Map(entriesOf(fieldOf(value, 'paths')).map(([key, path]) => [key, readPath(path)])),
     podCidrs: new Map(entriesOf(fieldOf(value, 'podCidrs')).flatMap(([name, cidr]) => (typeof cidr === 'string' ? [[name, cidr]] : []))),
     isCopy: fieldOf(value, 'isCopy') === true,
+    ...(isId(hub) ? { hub } : {}),
   }
 }
 
 /** The inverse of `parseKept`. */
-export const keptText = ({ paths, podCidrs, isCopy }: Kept): string => `${JSON.stringify({ paths: Object.fromEntries(paths), podCidrs: Object.fromEntries(podCidrs), isCopy })}\n`
+export const keptText = ({ paths, podCidrs, isCopy, hub }: Kept): string => `${JSON.stringify({ paths: Object.fromEntries(paths), podCidrs: Object.fromEntries(podCidrs), isCopy, hub })}\n`
 
 /** Nothing if there is no file. */
 export function readKept(file: string): Kept {

@@ -43,10 +43,10 @@ export class Kernel {
   }
 
   /** Makes the device or takes the one that runs, whose links go on. */
-  async setUp(mtu: number): Promise<void> {
+  async setUp(mtu: number, notesTraffic: boolean): Promise<void> {
     this.#inForce = undefined
     try {
-      await transact(tunnelRules(this.#settings))
+      await transact(tunnelRules(this.#settings, notesTraffic))
       const { peers } = await ensureDevice(this.#settings)
       await batch('ip', ownEndLines(this.#own, mtu))
       const routes = await routed('dev', deviceName, 'metric', String(routeMetric))
@@ -56,11 +56,11 @@ export class Kernel {
     }
   }
 
-  /** Leads traffic to these machines. `resets`: by key. */
-  async apply(destinations: readonly Destination[], resets: ReadonlyMap<string, Reset>, nowMs: number): Promise<void> {
+  /** Leads traffic to these machines. `resting`: entries beside theirs. `resets`: by key. */
+  async apply(destinations: readonly Destination[], resting: AllowedIps, resets: ReadonlyMap<string, Reset>, nowMs: number): Promise<void> {
     const before = this.#inForce
     if (before === undefined) return
-    const after = { allowed: allowedIps(this.#own, destinations), routes: routesOf(this.#own, destinations) }
+    const after = { allowed: new Map([...resting, ...allowedIps(this.#own, destinations)]), routes: routesOf(this.#own, destinations) }
     const endpoints = new Map([...resets].map(([key, { endpoint }]) => [key, endpoint === undefined ? undefined : endpointText(endpoint)]))
     this.#inForce = undefined
     await this.#punch([...resets.values()], nowMs)

@@ -47,3 +47,8 @@ export const mappingTimeoutMs = 5_000
 
 /** More messages about paths than these in a second from one link are dropped. */
 export const messagesPerSecond = 500
+
+/** In a large cluster the kernel remembers for so long to which machines packets have gone. It outlasts the time between two looks. */
+export const trafficSeconds = 5
+/** An answer about paths is no longer, so that it fits into one frame; the best paths are left out. */
+export const viewMostBytes = 48_000

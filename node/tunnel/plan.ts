@@ -1,20 +1,26 @@
 // What the device and the routing table must say so that traffic takes the chosen paths, and the commands that lead there. Pure.
 // WireGuard's allowed IPs decide both where a packet goes and from whom it is taken: so no machine can send with another one's addresses,
-// but for a relay with those of the machines that it relays for.
-import { addressIpv6Of, addressOf, linkAddressOf, linkRangeOf, machineNetworkIpv6 } from '../../protocol/paths/addresses.ts'
+// but for a relay with those of the machines that it relays for. In a large cluster the hub has all addresses that no entry has.
+import { addressIpv6Of, addressOf, linkAddressOf, linkRangeOf, machineNetworkIpv6, ownRangeOf } from '../../protocol/paths/addresses.ts'
 import { safeMtu } from '../../protocol/paths/limits.ts'
 import { type MachineId, noRelay } from '../../protocol/paths/types.ts'
 import { podNetworkIpv6, podRangeIpv6 } from '../objects/services/ip-families.ts'
 import { refusalMetric, routeMetric } from './limits.ts'
 import { deviceName, type TunnelSettings } from './types.ts'
 
-/** Another machine, and the path to it. */
-export interface Destination {
+/** Another machine. */
+export interface Machine {
   readonly id: MachineId
   readonly key: string
+  readonly podCidr: string | undefined
+}
+
+/** Another machine, and the path to it. */
+export interface Destination extends Machine {
   readonly relay: MachineId
   readonly mtu: number
-  readonly podCidr: string | undefined
+  /** It also takes the traffic for all machines to which there is no path. */
+  readonly isHub?: boolean
 }
 
 /** This machine's end. */
@@ -29,26 +35,35 @@ export type Resets = ReadonlyMap<string, string | undefined>
 const isIpv6 = (network: string): boolean => network.includes(':')
 
 /** The addresses of a machine and of its Pods. */
-function networksOf({ range, hasIpv6 }: OwnEnd, { id, podCidr }: Destination): readonly string[] {
+export function networksOf({ range, hasIpv6 }: OwnEnd, { id, podCidr }: Machine): readonly string[] {
   const pods = podCidr === undefined ? [] : [podCidr, podRangeIpv6(podCidr) ?? []].flat()
   const all = [`${addressOf(range, id)}/32`, `${addressIpv6Of(id)}/128`, ...pods]
   return all.filter((network) => hasIpv6 || !isIpv6(network))
+}
+
+/** The addresses of all machines and Pods. The longest prefix wins, so they yield to those of a path. */
+const allNetworks = ({ range, pods, hasIpv6 }: OwnEnd): readonly string[] => [ownRangeOf(range), pods, ...(hasIpv6 ? [machineNetworkIpv6, podNetworkIpv6] : [])]
+
+/** Entries that send nothing and have no timers. They let a machine in that begins a link, also where no hub is reached. */
+export function restingIps({ range }: OwnEnd, machines: readonly Omit<Machine, 'podCidr'>[]): AllowedIps {
+  return new Map(machines.map(({ id, key }) => [key, [`${linkAddressOf(range, id)}/32`]]))
 }
 
 /** A machine's link address always belongs to its own entry; the rest to that of its relay, if it has one. */
 export function allowedIps(own: OwnEnd, destinations: readonly Destination[]): AllowedIps {
   const ids = new Set(destinations.map(({ id }) => id))
   const byLink = Map.groupBy(destinations, ({ id, relay }) => (relay !== noRelay && ids.has(relay) ? relay : id))
-  return new Map(destinations.map(({ id, key }) => {
+  return new Map(destinations.map(({ id, key, isHub = false }) => {
     const carried = (byLink.get(id) ?? []).flatMap((destination) => networksOf(own, destination))
-    return [key, [`${linkAddressOf(own.range, id)}/32`, ...carried].sort()]
+    return [key, [`${linkAddressOf(own.range, id)}/32`, ...carried, ...(isHub ? allNetworks(own) : [])].sort()]
   }))
 }
 
 /** Arguments of `wg set`; none if nothing changes. */
 export function deviceChange(before: AllowedIps, after: AllowedIps, resets: Resets): readonly string[] {
   const gone = [...before.keys()].filter((key) => !after.has(key)).flatMap((key) => ['peer', key, 'remove'])
-  const changed = [...after].flatMap(([key, allowed]) => {
+  const mayDiffer = [...after].filter(([key, allowed]) => resets.has(key) || before.get(key) !== allowed)
+  const changed = mayDiffer.flatMap(([key, allowed]) => {
     const entry = ['peer', key, 'allowed-ips', allowed.join()]
     if (!resets.has(key)) return before.get(key)?.join() === allowed.join() ? [] : entry
     // Only a new entry may begin a handshake at once.
@@ -60,8 +75,12 @@ export function deviceChange(before: AllowedIps, after: AllowedIps, resets: Rese
 
 /** The MTU of each route into the tunnel. IPv6 has none below 1,280. */
 export function routesOf(own: OwnEnd, destinations: readonly Destination[]): ReadonlyMap<string, number> {
-  return new Map(destinations.flatMap((destination) =>
-    networksOf(own, destination).map((network) => [network, isIpv6(network) ? Math.max(destination.mtu, safeMtu) : destination.mtu] as const)))
+  const routes = (networks: readonly string[], mtu: number): readonly (readonly [string, number])[] =>
+    networks.map((network) => [network, isIpv6(network) ? Math.max(mtu, safeMtu) : mtu])
+  return new Map(destinations.flatMap((destination) => [
+    ...routes(networksOf(own, destination), destination.mtu),
+    ...routes(destination.isHub === true ? allNetworks(own) : [], Math.min(destination.mtu, safeMtu)),
+  ]))
 }
 
 /** Lines for `ip -batch`. */

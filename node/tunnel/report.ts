@@ -4,7 +4,7 @@ import { endpointText, isPublic } from '../../protocol/paths/endpoints.ts'
 import { safeMtu } from '../../protocol/paths/limits.ts'
 import { type Endpoint, type NatKind, natKinds, pathKinds } from '../../protocol/paths/types.ts'
 import { type DoctorReport, fieldOf, type PairStatus, type PathsReport } from '../base/control.ts'
-import { overheadBytes } from './limits.ts'
+import { overheadBytes, viewMostBytes } from './limits.ts'
 import type { PathView, TunnelView } from './types.ts'
 
 type Finding = DoctorReport['findings'][number]
@@ -17,6 +17,8 @@ export interface Said {
 }
 
 const troubleMostChars = 300
+
+const byWorse = (a: PathView, b: PathView): number => pathKinds.indexOf(b.kind) - pathKinds.indexOf(a.kind)
 
 const numberIn = (value: unknown, field: string): number | undefined => {
   const number = fieldOf(value, field)
@@ -48,11 +50,19 @@ export function readView(value: unknown, names: ReadonlySet<string>): TunnelView
   }
 }
 
+/** A view that is short enough to be sent: of the many paths of a hub the worst. */
+export function fitted(view: TunnelView): TunnelView {
+  if (JSON.stringify(view).length <= viewMostBytes) return view
+  const worstFirst = view.paths.toSorted(byWorse)
+  return fitted({ ...view, paths: worstFirst.slice(0, Math.floor(worstFirst.length * 0.8)) })
+}
+
 /** Each pair once. Of what its two ends say the worse counts; a pair of which neither end has answered is left out. */
 export function pathsReport(machines: readonly Said[]): PathsReport {
+  const told = new Map(machines.map(({ name, view }) => [name, new Map(view?.paths.map((path) => [path.to, path]))]))
   const pairs = machines.flatMap((one, at) => machines.slice(at + 1).flatMap((other): readonly PairStatus[] => {
-    const ends = [one.view?.paths.find(({ to }) => to === other.name), other.view?.paths.find(({ to }) => to === one.name)].filter((end) => end !== undefined)
-    const [worse] = ends.toSorted((a, b) => pathKinds.indexOf(b.kind) - pathKinds.indexOf(a.kind))
+    const ends = [told.get(one.name)?.get(other.name), told.get(other.name)?.get(one.name)].filter((end) => end !== undefined)
+    const [worse] = ends.toSorted(byWorse)
     if (worse === undefined) return []
     const { to: _to, ...path } = worse
     return [{ between: [one.name, other.name], ...path, mtu: Math.min(...ends.map(({ mtu }) => mtu)) }]

@@ -1,9 +1,10 @@
 // The tunnel's table of nftables. Pure text. It keeps the tunnel's addresses to the tunnel, keeps other machines from using this one as a
-// router into its LAN, fits TCP segments to the path, and lets packets that punch die on the way.
-import { linkRangeOf, machineNetworkIpv6 } from '../../protocol/paths/addresses.ts'
+// router into its LAN, fits TCP segments to the path, and lets packets that punch die on the way. In a large cluster it also notes
+// to which machines packets go.
+import { linkRangeOf, machineNetworkIpv6, ownRangeOf } from '../../protocol/paths/addresses.ts'
 import type { Endpoint } from '../../protocol/paths/types.ts'
 import { podNetworkIpv6 } from '../objects/services/ip-families.ts'
-import { punchSeconds, punchTtl } from './limits.ts'
+import { punchSeconds, punchTtl, trafficSeconds } from './limits.ts'
 import { deviceName, type TunnelSettings } from './types.ts'
 
 const table = 'inet shoal_tunnel'
@@ -14,8 +15,33 @@ export const noRules = `add table ${table}\ndelete table ${table}\n`
 /** Whether the table is in nft's list of all chains: another program may have flushed everything. */
 export const hasTunnelRules = (listed: string): boolean => listed.includes(`table ${table} {`)
 
+/** Arguments of nft that print the table. */
+export const listTable = ['list', 'table', ...table.split(' ')]
+
+/** The addresses that the table has noted, from what nft prints of it. */
+export function addressesInUse(listed: string): readonly string[] {
+  const sets = [...listed.matchAll(/set talking6? \{[^{}]*\{([^}]*)\}/g)]
+  return sets.flatMap(([, elements = '']) => elements.split(',').map((element) => element.trim().split(/\s/)[0] ?? ''))
+}
+
+/** One element for each machine, and one for all its Pods. What this machine only relays is the business of the two ends. */
+function trafficRules(range: string, pods: string): string {
+  return `  set talking { type ipv4_addr; flags dynamic, timeout; timeout ${trafficSeconds}s; }
+  set talking6 { type ipv6_addr; flags dynamic, timeout; timeout ${trafficSeconds}s; }
+  chain note {
+    type filter hook postrouting priority filter;
+    oifname != "${deviceName}" accept
+    iifname "${deviceName}" accept
+    ip daddr ${pods} update @talking { ip daddr & 255.255.255.0 } accept
+    ip daddr ${ownRangeOf(range)} update @talking { ip daddr } accept
+    ip6 daddr ${podNetworkIpv6} update @talking6 { ip6 daddr & ffff:ffff:ffff:ffff:: } accept
+    ip6 daddr ${machineNetworkIpv6} update @talking6 { ip6 daddr }
+  }
+`
+}
+
 /** The whole table, as a transaction that replaces the one before. */
-export function tunnelRules({ range, pods, port, listensAt }: Pick<TunnelSettings, 'range' | 'pods' | 'port' | 'listensAt'>): string {
+export function tunnelRules({ range, pods, port, listensAt }: Pick<TunnelSettings, 'range' | 'pods' | 'port' | 'listensAt'>, notesTraffic: boolean): string {
   const device = `"${deviceName}"`
   const links = linkRangeOf(range)
   const elsewhere = listensAt.length === 0 ? '' : `\n    udp dport ${port} fib daddr type local ip daddr != { ${listensAt.join(', ')} } drop`
@@ -48,7 +74,7 @@ export function tunnelRules({ range, pods, port, listensAt }: Pick<TunnelSetting
     type filter hook output priority filter;
     udp sport ${port} @th,64,8 1 ip daddr . udp dport @punching ip ttl set ${punchTtl}
   }
-}
+${notesTraffic ? trafficRules(range, pods) : ''}}
 `
 }
 

@@ -4,8 +4,8 @@
 import { required } from '../../protocol/base/assert.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import { idOf } from '../../protocol/paths/addresses.ts'
-import { hostOf, isIn } from '../../protocol/paths/endpoints.ts'
-import { Paths } from '../../protocol/paths/paths.ts'
+import { fullMeshMost, trafficCheckMs } from '../../protocol/paths/limits.ts'
+import { Paths, type PathsReady } from '../../protocol/paths/paths.ts'
 import type { MachineId, Path, Place } from '../../protocol/paths/types.ts'
 import type { Clock, Timer } from '../base/clock.ts'
 import { CoalescedRun } from '../base/coalesced-run.ts'
@@ -17,7 +17,9 @@ import { keptText, readKept, writeKept } from './kept.ts'
 import { Kernel } from './kernel.ts'
 import { eagerSampleMs, idleSampleMs, keepAfterMs, mtuMost, placeCheckMs, retryMs } from './limits.ts'
 import { Messenger } from './messenger.ts'
-import type { Destination } from './plan.ts'
+import type { Destination, OwnEnd } from './plan.ts'
+import { Roster } from './roster.ts'
+import { Traffic } from './traffic.ts'
 import type { PathView, TunnelMember, TunnelSettings, TunnelView } from './types.ts'
 
 export interface TunnelDeps {
@@ -40,8 +42,14 @@ export class Tunnel implements Startable {
   readonly #dials: Dials
   readonly #messenger: Messenger
   readonly #working: CoalescedRun
-  #members: ReadonlyMap<MachineId, TunnelMember> = new Map()
-  #podCidrs: ReadonlyMap<string, string>
+  readonly #traffic: Traffic
+  readonly #own: OwnEnd
+  #roster: Roster
+  #maySpare = false
+  /** Whether the rules that are set note traffic. */
+  #notesTraffic = false
+  /** The kernel has to be told of members or paths. */
+  #isOutdated = true
   /** While it is, the device has no peers. */
   #isCopy: boolean
   #mtu = mtuMost
@@ -54,7 +62,8 @@ export class Tunnel implements Startable {
   #keeping: Timer | undefined
   #keptText: string
   /** What the paths were when they were last looked at. */
-  #chosen: ReadonlyMap<MachineId, Path> = new Map()
+  readonly #chosen = new Map<MachineId, Path>()
+  #hub: MachineId | undefined
   #isRunning = false
 
   constructor(deps: TunnelDeps, settings: TunnelSettings) {
@@ -65,14 +74,20 @@ export class Tunnel implements Startable {
     const kept = readKept(settings.file)
     this.#deps = deps
     this.#settings = settings
-    this.#podCidrs = kept.podCidrs
+    this.#own = { ...settings, id }
+    this.#roster = new Roster(this.#own, [], kept.podCidrs)
     this.#isCopy = kept.isCopy
     this.#keptText = keptText(kept)
-    this.#paths = new Paths({ self: id, inside, place: this.#place(), kept: kept.paths }, random)
-    this.#kernel = new Kernel(settings, { ...settings, id })
+    this.#paths = new Paths({ self: id, inside, place: this.#place(), kept: kept.paths, hub: kept.hub }, random)
+    this.#kernel = new Kernel(settings, this.#own)
     this.#dials = new Dials({ clock, logger, changed: () => this.#working.changed() }, port, inside)
     this.#messenger = new Messenger({ clock, logger, receive: (link, message) => this.#feed((nowMs) => this.#paths.receive(link, message, nowMs)) }, range, id)
     this.#working = new CoalescedRun({ clock, run: () => this.#work(), failed: (error) => this.#failed(error) }, retryMs)
+    this.#traffic = new Traffic({
+      clock, logger,
+      pauseMs: () => trafficCheckMs[this.#paths.isHubLinked ? 'carried' : 'waiting'],
+      seen: (addresses) => this.#feed((nowMs) => this.#paths.used(addresses.flatMap((one) => this.#roster.withAddress(one) ?? []), nowMs)),
+    })
   }
 
   /** Resolves to the largest packet that the device takes; rejects if it cannot be set up. */
@@ -92,18 +107,19 @@ export class Tunnel implements Startable {
     this.#isRunning = false
     this.#tick?.timer.cancel()
     await this.#working.stop()
+    this.#traffic.watch(false)
     this.#dials.keep(new Set())
     this.#messenger.close()
     if (this.#keeping !== undefined) this.#keep()
   }
 
-  /** Who has a place in the tunnel, this machine included. The key of anybody else opens nothing from now on. */
-  members(members: readonly TunnelMember[]): void {
-    const { range } = this.#settings
-    this.#members = new Map(members.flatMap((member) => {
-      const id = idOf(range, member.address)
-      return id === undefined ? [] : [[id, member]]
-    }))
+  /**
+   * Who has a place in the tunnel, this machine included. The key of anybody else opens nothing from now on. `maySpare`: if they are many,
+   * only those get a path that need one.
+   */
+  members(members: readonly TunnelMember[], maySpare: boolean): void {
+    this.#roster = new Roster(this.#own, members, this.#roster.podCidrs)
+    this.#maySpare = maySpare
     this.#followMembers()
   }
 
@@ -116,8 +132,9 @@ export class Tunnel implements Startable {
 
   /** The Pod range of each machine, by its name. Resolves when their packets are carried; rejects if the device cannot be set. */
   carry(podCidrs: ReadonlyMap<string, string>): Promise<void> {
-    if (JSON.stringify([...podCidrs]) !== JSON.stringify([...this.#podCidrs])) {
-      this.#podCidrs = podCidrs
+    const before = this.#roster.podCidrs
+    if (podCidrs.size !== before.size || [...podCidrs].some(([name, podCidr]) => before.get(name) !== podCidr)) {
+      this.#roster = new Roster(this.#own, this.#roster.members.values(), podCidrs)
       this.#changed()
     }
     return this.#working.whenDone()
@@ -129,9 +146,15 @@ export class Tunnel implements Startable {
     this.#working.changed()
   }
 
+  /** The names of the machines that this one should reach, and does not. */
+  unreached(): ReadonlySet<string> {
+    if (this.#isCopy) return new Set([...this.#roster.members].flatMap(([id, { name }]) => (id === this.#own.id ? [] : [name])))
+    return new Set(this.view().paths.flatMap(({ to, kind }) => (kind === 'none' ? [to] : [])))
+  }
+
   view(): Omit<TunnelView, 'isMapped'> {
-    const nameOf = (id: MachineId): string => this.#members.get(id)?.name ?? ''
-    const paths = this.#paths.all().map(({ id, kind, relay, roundTripMs, mtu }): PathView => ({
+    const nameOf = (id: MachineId): string => this.#roster.members.get(id)?.name ?? ''
+    const paths = this.#paths.all().filter(({ isTentative }) => !isTentative).map(({ id, kind, relay, roundTripMs, mtu }): PathView => ({
       to: nameOf(id), kind, mtu,
       ...(kind === 'relay' || kind === 'relay-tcp' ? { via: nameOf(relay) } : {}),
       ...(roundTripMs === undefined ? {} : { roundTripMs: Math.round(roundTripMs * 10) / 10 }),
@@ -141,9 +164,9 @@ export class Tunnel implements Startable {
   }
 
   #followMembers(): void {
-    const members = this.#isCopy ? [] : [...this.#members]
+    const members = this.#isCopy ? [] : [...this.#roster.members]
     this.#dials.keep(new Set(members.map(([id]) => id)))
-    this.#paths.members(members.map(([id, member]) => ({ ...member, id })), this.#deps.clock.bootMs())
+    this.#paths.members(members.map(([id, member]) => ({ ...member, id })), this.#deps.clock.bootMs(), this.#maySpare)
     this.#changed()
   }
 
@@ -160,6 +183,7 @@ export class Tunnel implements Startable {
   }
 
   #changed(): void {
+    this.#isOutdated = true
     if (!this.#isRunning) return
     this.#working.changed()
     this.#keepSoon()
@@ -182,56 +206,61 @@ export class Tunnel implements Startable {
     const { clock } = this.#deps
     const nowMs = clock.bootMs()
     input(nowMs)
-    const { hasMoved, isCopy, dials, send, needsSample, tickMs } = this.#paths.ready()
+    const ready = this.#paths.ready()
+    const { hasMoved, isCopy, dials, send, needsSample, tickMs } = ready
     for (const { link, message } of send) this.#messenger.send(link, message)
     for (const dial of dials) void this.#dials.dial(dial)
+    this.#notePaths(ready)
     if (isCopy) this.#leaveToFirst()
     if (hasMoved) this.#dials.moved()
     this.#hasMoved ||= hasMoved
     const isSampleDue = nowMs - this.#sampledMs >= (needsSample ? eagerSampleMs : idleSampleMs)
     if (isSampleDue) this.#sampledMs = nowMs
     this.#isSampleDue ||= isSampleDue
-    if (this.#notePaths() || hasMoved || isSampleDue) this.#working.changed()
+    if (hasMoved || isSampleDue) this.#working.changed()
     if (this.#tick?.atMs === tickMs) return
     this.#tick?.timer.cancel()
     this.#tick = { atMs: tickMs, timer: clock.after(Math.ceil(tickMs - nowMs), () => this.#onTick()) }
   }
 
-  /** Logs what has changed; answers whether the kernel has to know of it. */
-  #notePaths(): boolean {
-    const before = this.#chosen
-    const paths = this.#paths.all()
-    const differing = (differs: (old: Path, now: Path) => boolean): readonly Path[] => paths.filter((path) => {
-      const old = before.get(path.id)
-      return old === undefined || differs(old, path)
-    })
-    this.#chosen = new Map(paths.map((path) => [path.id, path]))
-    const rerouted = differing((old, now) => old.relay !== now.relay || old.mtu !== now.mtu)
-    const ofOtherKind = differing((old, now) => old.kind !== now.kind)
-    const isKeptOld = differing((old, now) => old.target?.host !== now.target?.host || old.target?.port !== now.target?.port).length > 0
-    for (const { id, kind, relay } of ofOtherKind.filter((path) => before.has(path.id))) {
-      this.#deps.logger.info('the path to a machine has changed', { to: this.#members.get(id)?.name, kind, via: this.#members.get(relay)?.name })
+  /** Logs what has changed, and has the kernel and the disk follow. */
+  #notePaths({ paths, ended }: PathsReady): void {
+    const { members } = this.#roster
+    let isRerouted = ended.length > 0 || this.#hub !== this.#paths.hub
+    let isOfOtherKind = false
+    this.#hub = this.#paths.hub
+    for (const id of ended) this.#chosen.delete(id)
+    for (const path of paths) {
+      const { id, kind, relay, mtu, target, isTentative } = path
+      const old = this.#chosen.get(id)
+      this.#chosen.set(id, path)
+      isRerouted ||= old?.relay !== relay || old.mtu !== mtu
+      isOfOtherKind ||= old?.kind !== kind
+      if (old?.target?.host !== target?.host || old?.target?.port !== target?.port) this.#keepSoon()
+      if (old === undefined || old.kind === kind || isTentative) continue
+      this.#deps.logger.info('the path to a machine has changed', { to: members.get(id)?.name, kind, via: members.get(relay)?.name })
     }
-    if (ofOtherKind.length > 0) this.#deps.changed()
-    if (rerouted.length > 0 || isKeptOld) this.#keepSoon()
-    return rerouted.length > 0
+    // Among the many paths of a hub some always change; those who care also look now and then.
+    if (isOfOtherKind && (!this.#paths.isSparse || this.#chosen.size <= fullMeshMost)) this.#deps.changed()
+    if (isRerouted) this.#changed()
   }
 
   #destinations(): readonly Destination[] {
     return this.#paths.all().flatMap(({ id, relay, mtu }) => {
-      const member = this.#members.get(id)
-      const podCidr = this.#podCidrs.get(member?.name ?? '')
-      const isPodRange = podCidr !== undefined && /^[\d.]+\.0\/24$/.test(podCidr) && isIn(hostOf(podCidr), [this.#settings.pods])
-      return member === undefined ? [] : [{ id, key: member.key, relay, mtu, podCidr: isPodRange ? podCidr : undefined }]
+      const machine = this.#roster.machine(id)
+      return machine === undefined ? [] : [{ ...machine, relay, mtu, isHub: id === this.#paths.hub }]
     })
   }
 
   async #work(): Promise<void> {
-    if (!this.#kernel.isSetUp) await this.#setUp()
+    if (!this.#kernel.isSetUp || this.#notesTraffic !== this.#paths.isSparse) await this.#setUp()
     const { resets, points } = this.#dials.take()
+    const isOutdated = this.#isOutdated || resets.size > 0
+    const resting = this.#paths.isSparse ? this.#roster.resting : new Map()
+    this.#isOutdated = false
     try {
-      await this.#kernel.apply(this.#destinations(), this.#byKey(resets), this.#deps.clock.bootMs())
-      await this.#kernel.point(this.#byKey(points))
+      if (isOutdated) await this.#kernel.apply(this.#destinations(), resting, this.#roster.byKey(resets), this.#deps.clock.bootMs())
+      await this.#kernel.point(this.#roster.byKey(points))
     } finally {
       // Also after a failure: the attempt then runs out, and the next one follows.
       for (const id of resets.keys()) if (!this.#dials.isPending(id)) this.#feed((nowMs) => this.#paths.dialled(id, nowMs))
@@ -243,7 +272,10 @@ export class Tunnel implements Startable {
 
   async #setUp(): Promise<void> {
     const mtu = await this.#deps.mtu()
-    await this.#kernel.setUp(mtu)
+    this.#notesTraffic = this.#paths.isSparse
+    await this.#kernel.setUp(mtu, this.#notesTraffic)
+    this.#isOutdated = true
+    this.#traffic.watch(this.#notesTraffic)
     await this.#messenger.open()
     this.#mtu = mtu
     this.#paths.placed(this.#place(), this.#deps.clock.bootMs())
@@ -260,20 +292,12 @@ export class Tunnel implements Startable {
     }
     // wireguard-go would go on sending from an address that the machine no longer has.
     if (hasMoved) await this.#kernel.point(new Map(peers.flatMap(({ key, endpoint }) => (endpoint === undefined ? [] : [[key, endpoint]]))))
-    const ids = new Map([...this.#members].map(([id, { key }]) => [key, id]))
     const samples = peers.flatMap((peer) => {
-      const id = ids.get(peer.key)
-      return id === undefined || this.#dials.isPending(id) ? [] : [{ ...peer, id }]
+      const id = this.#roster.withKey(peer.key)
+      return id === undefined || !this.#paths.has(id) || this.#dials.isPending(id) ? [] : [{ ...peer, id }]
     })
     for (const { id, endpoint } of samples) this.#dials.sampled(id, endpoint)
     this.#feed((nowMs) => this.#paths.sampled(samples, nowMs))
-  }
-
-  #byKey<Value>(byId: ReadonlyMap<MachineId, Value>): ReadonlyMap<string, Value> {
-    return new Map([...byId].flatMap(([id, value]) => {
-      const key = this.#members.get(id)?.key
-      return key === undefined ? [] : [[key, value]]
-    }))
   }
 
   #failed(error: unknown): void {
@@ -290,7 +314,7 @@ export class Tunnel implements Startable {
     this.#keeping?.cancel()
     this.#keeping = undefined
     const paths = new Map(this.#paths.all().map(({ id, relay, target }) => [id, { relay, target }]))
-    const text = keptText({ paths: this.#byKey(paths), podCidrs: this.#podCidrs, isCopy: this.#isCopy })
+    const text = keptText({ paths: this.#roster.byKey(paths), podCidrs: this.#roster.podCidrs, isCopy: this.#isCopy, hub: this.#paths.hub })
     if (text === this.#keptText) return
     try {
       writeKept(this.#settings.file, text)

@@ -11,8 +11,9 @@ export interface TunnelMember {
   readonly address: string
   /** WireGuard's public key. */
   readonly key: string
-  /** Full peers may. */
+  /** Trusted machines may. */
   readonly mayRelay: boolean
+  readonly holdsState: boolean
   readonly endpoints: readonly Endpoint[]
 }
 

@@ -35,15 +35,19 @@ export function extentOf(network: string): { readonly first: number; readonly si
   return { first: number - (number % size), size }
 }
 
-/** Whether the host is an address of one of the networks. */
-export function isIn(host: string, networks: readonly string[]): boolean {
+function isWithin(host: string, extents: readonly ReturnType<typeof extentOf>[]): boolean {
   if (!isIpv4(host)) return false
   const number = ipv4Number(host)
-  return networks.map(extentOf).some(({ first, size }) => number >= first && number < first + size)
+  return extents.some(({ first, size }) => number >= first && number < first + size)
 }
 
+/** Whether the host is an address of one of the networks. */
+export const isIn = (host: string, networks: readonly string[]): boolean => isWithin(host, networks.map(extentOf))
+
+const notPublic = [...privateNetworks, ...specialNetworks].map(extentOf)
+
 /** Whether the host may be reached from other networks; a name is taken to be. */
-export const isPublic = (host: string): boolean => !isIn(host, privateNetworks) && !isSpecial(host)
+export const isPublic = (host: string): boolean => !isWithin(host, notPublic)
 
 /** Whether the address is none of another machine. */
 export const isSpecial = (host: string): boolean => isIn(host, specialNetworks)

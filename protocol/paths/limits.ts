@@ -64,3 +64,26 @@ export const reflexiveMost = 2
 export const hostMostChars = 253
 /** No message is longer, padding included. */
 export const messageMostBytes = 4_096
+
+/** Up to so many machines each has a link with every other. In a larger cluster only those have one that need it. */
+export const fullMeshMost = 50
+/** A link ends if neither machine has needed it for this long. It outlasts a daemon's restart, while which Pods go on speaking. */
+export const restAfterMs = 120_000
+/** A path counts as in use for this long after traffic was seen on it. */
+export const inUseMs = 10_000
+/** A path that is kept and not in use is probed this often. */
+export const standbyProbeMs = 5_000
+/** No path is probed less often: routers forget a flow after 30 s. */
+export const slowestProbeMs = 20_000
+/** A path that begins at a hub dials nothing for this long, unless the other machine is heard there. */
+export const hubFirstMs = 1_000
+/** For this long a new path through a relay is only on its way to a better one. */
+export const settleMs = 10_000
+/** Every machine keeps links with so many hubs. While none answers it tries as many more every so often, up to `hubsMost`. */
+export const hubsKept = 3
+export const hubSearchMs = 15_000
+export const hubsMost = 32
+/** A hub names each machine to so many others at its address. */
+export const neighboursMost = 4
+/** How often the driver looks to whom traffic has gone: while a hub carries it, and while it waits for a path. */
+export const trafficCheckMs = { carried: 2_000, waiting: 1_000 } as const

@@ -37,6 +37,13 @@ export interface PathMessage {
   readonly advert: Advert | undefined
   /** From where the other's packets come to the sender; only over their link. */
   readonly reflexive: Endpoint | undefined
+  /** Only in a large cluster. Who says nothing of this needs the path, as all earlier versions do. */
+  readonly sparse?: {
+    /** The sender would let the path end. */
+    readonly isIdle: boolean
+    /** From a hub: a machine that may share the receiver's LAN; 0 for none. */
+    readonly neighbour: MachineId
+  }
 }
 
 /** IPv4 and UDP. */
@@ -48,11 +55,12 @@ const endpointFields = ({ host, port }: Endpoint): readonly unknown[] => [host, 
 
 /** The datagram. A probe with a size makes an IP packet of exactly that size. */
 export function encodePathMessage(message: PathMessage): Uint8Array {
-  const { kind, from, to, isOverTcp, run, sentMs, echoMs, size, relay, advertSerial, knownSerial, advert, reflexive } = message
+  const { kind, from, to, isOverTcp, run, sentMs, echoMs, size, relay, advertSerial, knownSerial, advert, reflexive, sparse } = message
   const fields = [
     kinds.indexOf(kind), from, to, isOverTcp, run, sentMs, echoMs, size, relay, advertSerial, knownSerial,
     advert === undefined ? null : [advert.local, advert.declared, advert.reflexive].map((some) => some.map(endpointFields)),
     reflexive === undefined ? null : endpointFields(reflexive),
+    ...(sparse === undefined ? [] : [sparse.isIdle, sparse.neighbour]),
   ]
   const plain = pack(fields)
   if (kind !== 'probe' || size === 0) return plain
@@ -78,6 +86,8 @@ export function decodePathMessage(bytes: Uint8Array): PathMessage {
     knownSerial: count(fields[10], 'serial'),
     advert: fields[11] === null ? undefined : readAdvert(fields[11]),
     reflexive: fields[12] === null ? undefined : readEndpoint(fields[12]),
+    // Else the padding stands there, or nothing.
+    ...(typeof fields[13] === 'boolean' ? { sparse: { isIdle: fields[13], neighbour: count(fields[14], 'neighbour') } } : {}),
   }
 }
 

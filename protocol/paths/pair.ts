@@ -6,9 +6,11 @@ import { nearerAttempts, relayedAttempts, silentAttempts, type Whereabouts } fro
 import { Copies } from './copies.ts'
 import { Dialler } from './dialler.ts'
 import { endpointText, hostOf, isIn, isSpecial } from './endpoints.ts'
-import { betterSearchMs, quietMs, relaysAtOnce, retryMs, searchPaces, slowSearchMs } from './limits.ts'
+import { betterSearchMs, hubFirstMs, lateMarginMs, quietMs, relaysAtOnce, retryMs, searchPaces, settleMs, slowSearchMs } from './limits.ts'
 import { Link } from './link.ts'
 import type { PathMessage } from './messages.ts'
+import { Need } from './need.ts'
+import type { Sighting } from './neighbours.ts'
 import { Probes } from './probes.ts'
 import { type Advert, type Dial, type Endpoint, type KeptPath, type LinkSample, type MachineId, noRelay, type PathKind, type PathMember, type Place, type Target } from './types.ts'
 
@@ -21,8 +23,12 @@ export interface PairDeps {
   readonly inside: readonly string[]
   readonly place: () => Place
   readonly advert: () => { readonly serial: number; readonly advert: Advert }
-  /** Members that may relay, and with which this machine has a link that is up and in use. */
-  readonly relays: () => readonly MachineId[]
+  /** Whether only those machines have paths that need them. */
+  readonly isSparse: () => boolean
+  /** What this machine, as a hub, tells that one: see neighbours.ts. */
+  readonly neighbourOf: (id: MachineId) => MachineId
+  /** Members that may relay to this one, and with which this machine has a link that is up and in use. */
+  readonly relays: (to: PathMember) => readonly MachineId[]
   readonly mayRelay: (id: MachineId) => boolean
   /** Over the link with `link`. */
   readonly send: (link: MachineId, message: PathMessage) => void
@@ -35,6 +41,7 @@ const rankOf = (relay: MachineId, isOverTcp: boolean): number => Number(relay !=
 export class Pair {
   member: PathMember
   readonly link: Link
+  readonly need: Need
   readonly #deps: PairDeps
   readonly #dialler: Dialler
   readonly #copies = new Copies()
@@ -43,6 +50,8 @@ export class Pair {
   /** Of the path through `#relay`. */
   readonly #relayed: Probes
   #isRelayOverTcp = false
+  /** Until then a relay that was chosen has time to answer as the path in use. */
+  #chosenUntilMs = Number.NEGATIVE_INFINITY
   #last: Target | undefined
   /** What the other machine has said last. */
   #heard: Pick<PathMessage, 'run' | 'sentMs' | 'relay' | 'knownSerial'> | undefined
@@ -57,6 +66,8 @@ export class Pair {
   #remindedMs = Number.NEGATIVE_INFINITY
   /** The adverts with which the own network was last tried in the place of a link that is up. */
   #triedNearer = ''
+  #regularMs = Number.NEGATIVE_INFINITY
+  #neighbour: MachineId = 0
   #nowMs: number
 
   constructor(deps: PairDeps, member: PathMember, kept: KeptPath | undefined, nowMs: number) {
@@ -64,6 +75,7 @@ export class Pair {
     this.member = member
     this.#chooses = deps.self < member.id
     this.link = new Link(deps.place().mtu, nowMs)
+    this.need = new Need(nowMs)
     this.#relayed = new Probes(nowMs)
     this.#relay = kept?.relay ?? noRelay
     this.#last = kept?.target
@@ -101,21 +113,62 @@ export class Pair {
     return isOpen || this.link.endpoint === undefined ? 'direct' : 'punched'
   }
 
+  /** See `Path`. */
+  isTentative(nowMs: number): boolean {
+    if (!this.#deps.isSparse()) return false
+    const isSettling = nowMs - this.need.sinceMs < settleMs
+    return this.probes.isUp ? isSettling && this.#relay !== noRelay : isSettling || this.#isPassive(nowMs)
+  }
+
+  /** Whom the other machine has named as a possible neighbour of this one; 0 for nobody. */
+  get neighbour(): MachineId {
+    return this.#neighbour
+  }
+
+  /** From where the other machine's packets come, if that is another network. */
+  get sighting(): Sighting | undefined {
+    const { endpoint, probes, isOverTcp } = this.link
+    if (endpoint === undefined || !probes.isUp || isOverTcp || this.#advert === undefined || this.#isNear()) return undefined
+    const isBehindNat = !this.#advert.advert.local.some(({ host }) => host === endpoint.host)
+    return { id: this.member.id, host: endpoint.host, isBehindNat }
+  }
+
+  /** Whether the regular probes are due, if they come at this pace. */
+  isRegular(paceMs: number, nowMs: number): boolean {
+    // Ticks come about once a second, and never exactly.
+    return nowMs - this.#regularMs >= paceMs - retryMs
+  }
+
+  /** Probes out of turn: the path is about to be relied on. */
+  check(nowMs: number): void {
+    this.#nowMs = nowMs
+    if (this.probes.isUp && !this.probes.isWaiting) this.#remind(this.#relay)
+  }
+
+  /** The path ends. The other machine hears that this one is idle, also through `hub`, which neither is about to hang up on. */
+  end(hub: MachineId | undefined, nowMs: number): void {
+    this.#nowMs = nowMs
+    if (this.probes.isUp) this.#send('probe', this.#relay)
+    if (this.probes.isUp && hub !== undefined && hub !== this.#relay) this.#send('probe', hub)
+    this.#deps.dial({ kind: 'hangUp', id: this.member.id })
+  }
+
   /** Whether anything is waited for, so that ticks must come often. */
   isBusy(nowMs: number): boolean {
-    const isNewlyLost = !this.probes.isUp && nowMs - this.#wellMs < searchPaces[0].untilMs
+    const isNewlyLost = !this.probes.isUp && !this.#isPassive(nowMs) && nowMs - this.#wellMs < searchPaces[0].untilMs
     return isNewlyLost || this.probes.isWaiting || !this.#dialler.isResting || this.needsSample(nowMs)
   }
 
   /** Whether the device should be asked now. */
   needsSample(nowMs: number): boolean {
     if (this.link.probes.isUp) return this.link.endpoint === undefined
-    return this.#dialler.isChecking || (!this.probes.isUp && this.#dialler.isDue('silent', nowMs))
+    return this.#dialler.isChecking || (!this.probes.isUp && this.#maySeek(nowMs))
   }
 
-  /** `isRegular`: the probes of all paths are due. */
+  /** `isRegular`: the regular probes are due. */
   tick(nowMs: number, isRegular: boolean): void {
     this.#nowMs = nowMs
+    if (isRegular) this.#regularMs = nowMs
     if (this.#relay !== noRelay && !this.#deps.mayRelay(this.#relay)) this.#use(noRelay)
     this.link.probes.tick(nowMs)
     this.#relayed.tick(nowMs)
@@ -138,6 +191,7 @@ export class Pair {
     this.link.moved(this.#deps.place().mtu)
     this.#dialler.forgetFailures()
     this.#wellMs = nowMs
+    this.#regularMs = Number.NEGATIVE_INFINITY
   }
 
   /** This machine's advert is another one: the other hears of it at once. */
@@ -187,7 +241,11 @@ export class Pair {
     // Messages overtake each other on different paths.
     if (this.#heard?.run === run && sentMs < this.#heard.sentMs) return
     this.#heard = { run, sentMs, relay: message.relay, knownSerial: message.knownSerial }
-    if (relay === noRelay) this.#reflexive = message.reflexive
+    this.need.heard(message.sparse?.isIdle === true, this.#nowMs)
+    if (relay === noRelay) {
+      this.#reflexive = message.reflexive
+      this.#neighbour = message.sparse?.neighbour ?? 0
+    }
     if (advert !== undefined && advertSerial !== this.#advert?.serial) {
       this.#advert = { serial: advertSerial, advert }
       this.#dialler.forgetFailures()
@@ -201,6 +259,8 @@ export class Pair {
     // What carries the other's probe most likely carries ours.
     const isUnproven = relay === noRelay ? !this.link.probes.isUp : !this.probes.isUp
     if (isUnproven) this.#remind(relay)
+    // The other machine looks for another path. Here the next regular probe may be far off.
+    else if (relay !== noRelay && relay !== this.#relay && this.#deps.isSparse()) this.check(this.#nowMs)
   }
 
   #answered({ echoMs, size, isOverTcp }: PathMessage, relay: MachineId): void {
@@ -214,16 +274,24 @@ export class Pair {
       if (!this.link.probes.isUp) this.#dialler.relayed()
     }
     if (!this.#chooses) return
-    if (relay !== this.#relay && this.#isBetter(relay, isOverTcp)) this.#use(relay)
+    if (relay !== this.#relay && this.#isBetter(relay, isOverTcp)) this.#choose(relay, isOverTcp, this.#nowMs - echoMs)
     else if (this.#heard?.relay !== this.#relay) this.#remind(this.#relay)
   }
 
   #isBetter(relay: MachineId, isOverTcp: boolean): boolean {
-    if (!this.probes.isUp) return true
+    // Several relays answer one search. To take each in turn would never let one of them prove itself.
+    const isJustChosen = relay !== noRelay && this.#relay !== noRelay && this.#nowMs < this.#chosenUntilMs
+    if (!this.probes.isUp && !isJustChosen) return true
     // Before the device has been asked, a new link may be one over TCP.
     if (relay === noRelay && this.link.endpoint === undefined) return false
     const inUse = rankOf(this.#relay, this.#relay === noRelay ? this.link.isOverTcp : this.#isRelayOverTcp)
     return rankOf(relay, relay === noRelay ? this.link.isOverTcp : isOverTcp) < inUse
+  }
+
+  #choose(relay: MachineId, isOverTcp: boolean, roundTripMs: number): void {
+    this.#chosenUntilMs = this.#nowMs + Math.min(roundTripMs + lateMarginMs, quietMs)
+    this.#isRelayOverTcp = isOverTcp
+    this.#use(relay)
   }
 
   #use(relay: MachineId): void {
@@ -248,12 +316,12 @@ export class Pair {
     const nowMs = this.#nowMs
     const isWell = this.probes.isWell(nowMs)
     const isOverTcp = this.#relay === noRelay ? this.link.isOverTcp : this.#isRelayOverTcp
-    if (isWell && !(isOverTcp && this.#chooses)) return
+    if (isWell ? !(isOverTcp && this.#chooses) : this.#isPassive(nowMs)) return
     // A link of which nothing is known yet has its chance first.
     if (!this.probes.isUp && nowMs - this.#wellMs < retryMs) return
     const silentPaceMs = searchPaces.find(({ untilMs }) => nowMs - this.#wellMs < untilMs)?.everyMs ?? slowSearchMs
     if (nowMs - this.#searchedMs < (isWell ? betterSearchMs : silentPaceMs)) return
-    const relays = this.#deps.relays().filter((id) => id !== this.member.id && id !== this.#relay)
+    const relays = this.#deps.relays(this.member).filter((id) => id !== this.member.id && id !== this.#relay)
     if (relays.length === 0) return
     this.#searchedMs = nowMs
     const first = (this.#searches++ * relaysAtOnce) % relays.length
@@ -269,10 +337,20 @@ export class Pair {
       const attempts = relayedAttempts(this.#whereabouts(), this.#isRelayOverTcp)
       this.#dialler.begin({ kind: 'relayed', attempts, roundTripMs: this.#relayed.roundTripMs ?? 0, fallback: undefined }, nowMs)
     } else if (probes.isUp) this.#tryNearer()
-    else if (this.#dialler.isDue('silent', nowMs) && this.#mayReset()) {
+    else if (this.#maySeek(nowMs) && this.#mayReset()) {
       const fallback = this.#relay === noRelay ? this.#last : undefined
       this.#dialler.begin({ kind: 'silent', attempts: silentAttempts(this.#whereabouts()), roundTripMs: 0, fallback }, nowMs)
     }
+  }
+
+  #isPassive(nowMs: number): boolean {
+    return this.#deps.isSparse() && this.need.isPassive(nowMs)
+  }
+
+  /** Whether it is time to dial a machine of which nothing is heard. */
+  #maySeek(nowMs: number): boolean {
+    const awaitsHub = this.#deps.isSparse() && this.#relay !== noRelay && nowMs - this.need.sinceMs < hubFirstMs
+    return !awaitsHub && !this.#isPassive(nowMs) && this.#dialler.isDue('silent', nowMs)
   }
 
   /** Whether a link that is down carries nothing that its reset would end. */
@@ -324,7 +402,7 @@ export class Pair {
   }
 
   #send(kind: PathMessage['kind'], relay: MachineId, { echoMs = 0, size = 0 } = {}): void {
-    const { self, run, send } = this.#deps
+    const { self, run, send, isSparse, neighbourOf } = this.#deps
     const { serial, advert } = this.#deps.advert()
     const lacksAdvert = this.#heard?.knownSerial !== serial && size === 0
     send(relay === noRelay ? this.member.id : relay, {
@@ -333,6 +411,7 @@ export class Pair {
       knownSerial: this.#advert?.serial ?? 0,
       advert: lacksAdvert ? advert : undefined,
       reflexive: relay === noRelay && !this.link.isOverTcp ? this.link.endpoint : undefined,
+      ...(isSparse() ? { sparse: { isIdle: this.need.isIdle(this.#nowMs), neighbour: neighbourOf(this.member.id) } } : {}),
     })
   }
 }

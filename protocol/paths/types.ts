@@ -26,6 +26,8 @@ export interface PathMember {
   readonly key: string
   /** Whether it may relay, and so read what passes. */
   readonly mayRelay: boolean
+  /** Those that do keep their links with each other in a cluster of any size. */
+  readonly holdsState?: boolean
   /** What its record says. */
   readonly endpoints: readonly Endpoint[]
 }
@@ -88,6 +90,8 @@ export interface Path extends KeptPath {
   /** The largest packet that is sent on it. */
   readonly mtu: number
   readonly roundTripMs: number | undefined
+  /** In a large cluster: it has only just been begun, or nobody looks after it, so its kind says nothing of the network. */
+  readonly isTentative: boolean
 }
 
 /**

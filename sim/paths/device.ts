@@ -51,6 +51,8 @@ const newEntry = <Payload>(): Entry<Payload> => ({
 export class Device<Payload> {
   readonly #deps: DeviceDeps<Payload>
   readonly #self: MachineId
+  #peers: ReadonlySet<MachineId> = new Set()
+  /** Of the peers that have been used. */
   readonly #entries = new Map<MachineId, Entry<Payload>>()
 
   constructor(deps: DeviceDeps<Payload>, self: MachineId) {
@@ -59,9 +61,9 @@ export class Device<Payload> {
   }
 
   /** Has an entry for exactly these peers. */
-  keep(ids: readonly MachineId[]): void {
-    for (const id of this.#entries.keys()) if (!ids.includes(id)) this.#entries.delete(id)
-    for (const id of ids) if (!this.#entries.has(id)) this.#entries.set(id, newEntry())
+  keep(ids: ReadonlySet<MachineId>): void {
+    this.#peers = ids
+    for (const id of this.#entries.keys()) if (!ids.has(id)) this.#entries.delete(id)
   }
 
   dial(dial: Dial): void {
@@ -84,11 +86,12 @@ export class Device<Payload> {
     entry.remote = { transport: 'udp', endpoint }
   }
 
-  samples(): readonly LinkSample[] {
-    return [...this.#entries].map(([id, { remote, receivedBytes, sessions }]) => ({
-      id, receivedBytes, hasHandshake: sessions.length > 0,
-      endpoint: remote?.transport === 'tcp' ? { host: '127.0.0.1', port: 50_000 } : remote?.endpoint,
-    }))
+  samples(ids: Iterable<MachineId>): readonly LinkSample[] {
+    return [...ids].map((id) => {
+      const { remote, receivedBytes, sessions } = this.#entries.get(id) ?? newEntry()
+      const endpoint = remote?.transport === 'tcp' ? { host: '127.0.0.1', port: 50_000 } : remote?.endpoint
+      return { id, receivedBytes, hasHandshake: sessions.length > 0, endpoint }
+    })
   }
 
   send(to: MachineId, payload: Payload, sizeBytes: number): void {
@@ -104,8 +107,9 @@ export class Device<Payload> {
 
   receive(packet: Packet<Payload>, remote: Remote<Payload>): void {
     const { from, session } = packet
-    const entry = packet.to === this.#self ? this.#entries.get(from) : undefined
-    if (entry === undefined) return
+    if (packet.to !== this.#self || !this.#peers.has(from)) return
+    const entry = this.#entries.get(from) ?? newEntry<Payload>()
+    this.#entries.set(from, entry)
     const isValid = packet.kind === 'initiation' || (packet.kind === 'response' ? entry.initiated === session : [entry.next, ...entry.sessions].includes(session))
     if (!isValid) return
     entry.remote = remote

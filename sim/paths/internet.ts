@@ -1,6 +1,6 @@
 // Simulated sites and the lines between them: LANs, routers, delay, loss and narrow paths. It carries datagrams between hosts, and
 // knows nothing of what is in them.
-import { broadcastOf, isIn } from '../../protocol/paths/endpoints.ts'
+import { broadcastOf, ipv4Number, ipv4Text, isIn } from '../../protocol/paths/endpoints.ts'
 import type { Endpoint } from '../../protocol/paths/types.ts'
 import type { World } from '../world/world.ts'
 import { Router, type RouterKind } from './router.ts'
@@ -40,6 +40,7 @@ export class Internet<Packet> {
   readonly #world: World
   readonly #distance: Distance
   #addresses = 0
+  readonly #found = new Map<string, Host<Packet>>()
 
   constructor(world: World, distance: Distance) {
     this.#world = world
@@ -53,7 +54,8 @@ export class Internet<Packet> {
 
   /** A public one that nobody had. */
   newAddress(): string {
-    return `198.51.100.${++this.#addresses}`
+    // RFC 2544.
+    return ipv4Text(ipv4Number('198.18.0.0') + ++this.#addresses)
   }
 
   /** One datagram. `isShortLived`: it dies behind the sender's router. */
@@ -76,7 +78,7 @@ export class Internet<Packet> {
   listener(client: Host<Packet>, address: string): Host<Packet> | undefined {
     const isReached = (host: Host<Packet>): boolean =>
       host.site === client.site || (host.site.router === undefined && host.site.isLineUp && client.site.isLineUp)
-    return this.hosts.find((host) => host.address === address && host.isOn && client.isOn && isReached(host))
+    return this.#find(address, (host) => host.address === address && host.isOn && client.isOn && isReached(host))
   }
 
   /** Runs `arrive` when something that is sent over TCP now has arrived. */
@@ -90,9 +92,19 @@ export class Internet<Packet> {
 
   /** Routers do not lead packets back into their own network. */
   #receiver(origin: Site, from: Endpoint, to: Endpoint, sizeBytes: number): Host<Packet> | undefined {
-    const site = this.hosts.find((host) => host.site.publicAddress === to.host)?.site
+    const site = this.#find(to.host, (host) => host.site.publicAddress === to.host)?.site
     if (site === undefined || site === origin || !site.isLineUp || sizeBytes > site.mtu) return undefined
     const inside = site.router === undefined ? to : site.router.inward(to.port, from, this.#nowMs)
-    return this.hosts.find((host) => host.site === site && host.isOn && host.address === inside?.host && inside.port === port)
+    if (inside?.port !== port) return undefined
+    return this.#find(`${to.host} ${inside.host}`, (host) => host.site === site && host.isOn && host.address === inside.host)
+  }
+
+  /** Tries the host that was found under this key before: there may be a thousand. */
+  #find(key: string, isIt: (host: Host<Packet>) => boolean): Host<Packet> | undefined {
+    const before = this.#found.get(key)
+    if (before !== undefined && isIt(before)) return before
+    const host = this.hosts.find(isIt)
+    if (host !== undefined) this.#found.set(key, host)
+    return host
   }
 }

@@ -1,15 +1,18 @@
 // A simulated cluster over several sites, for the choice of paths: machines behind routers of each kind, what may happen to them, and how
 // long it takes until traffic flows.
 import { required } from '../../protocol/base/assert.ts'
-import type { MachineId, PathKind, PathMember } from '../../protocol/paths/types.ts'
+import type { MachineId, PathKind } from '../../protocol/paths/types.ts'
 import { World } from '../world/world.ts'
 import type { Packet } from './device.ts'
 import { type Distance, Internet, port, type Site } from './internet.ts'
-import { Machine, type Payload } from './machine.ts'
+import { Machine, type Payload, type Table } from './machine.ts'
 import type { RouterKind } from './router.ts'
 
 /** Where a machine stands: in a site of its own, or in that of the machine before it. */
 export type Where = RouterKind | 'public' | 'same'
+
+/** A follower may relay, and holds no state. */
+export type Role = 'peer' | 'follower' | 'guest'
 
 const pingEveryUs = 50_000
 /** How long the agreed table takes to reach a machine, at most. */
@@ -19,7 +22,7 @@ export class Lab {
   readonly world: World
   readonly machines: Machine[] = []
   readonly #internet: Internet<Packet<Payload>>
-  #members: readonly PathMember[] = []
+  #table: Table = { members: [], ids: new Set(), maySpare: true }
 
   constructor(seed: number, distance: Distance = { delayMs: 10, loss: 0 }) {
     this.world = new World(seed, false)
@@ -27,18 +30,38 @@ export class Lab {
   }
 
   /** A machine joins. */
-  add(where: Where, role: 'peer' | 'guest' = 'peer'): Machine {
+  add(where: Where, role: Role = 'peer'): Machine {
+    const machine = this.enrol(where, role)
+    machine.follow(this.#table)
+    machine.startDaemon()
+    this.#spread()
+    return machine
+  }
+
+  /** A machine is a member, and nobody has heard of it or started it yet. */
+  enrol(where: Where, role: Role): Machine {
     const site = where === 'same' ? required(this.machines.at(-1), 'a machine before').site : this.#internet.newSite(where)
     const id = this.machines.length + 1
-    const machine = new Machine(this.world, this.#internet, id, role === 'peer', site, this.#addressIn(site, 2))
+    const machine = new Machine(this.world, this.#internet, id, role !== 'guest', site, this.#addressIn(site, 2))
     this.machines.push(machine)
     this.#internet.hosts.push(machine)
-    const members = [...this.#members, { id, key: `key ${id}`, mayRelay: machine.mayRelay, endpoints: [{ host: machine.address, port }] }]
-    this.#members = members
-    machine.follow(members)
-    machine.startDaemon()
-    for (const other of this.machines) this.world.after(this.world.random.integer(spreadUs), () => other.follow(this.#members))
+    const member = { id, key: `key ${id}`, mayRelay: machine.mayRelay, holdsState: role === 'peer', endpoints: [{ host: machine.address, port }] }
+    this.#table = { ...this.#table, members: [...this.#table.members, member], ids: new Set([...this.#table.ids, id]) }
     return machine
+  }
+
+  /** All that were enrolled start within a second. */
+  startAll(): void {
+    for (const machine of this.machines) {
+      machine.follow(this.#table)
+      this.world.after(this.world.random.integer(1_000_000), () => machine.startDaemon())
+    }
+  }
+
+  /** Whether a large cluster may spare paths; it may not below the feature level for that. */
+  allowSparing(maySpare: boolean): void {
+    this.#table = { ...this.#table, maySpare }
+    this.#spread()
   }
 
   /** A machine starts with a copy of this one's disk. */
@@ -46,7 +69,7 @@ export class Lab {
     const site = this.#internet.newSite(where)
     const copy = new Machine(this.world, this.#internet, id, mayRelay, site, this.#addressIn(site, 2))
     this.#internet.hosts.push(copy)
-    copy.follow(this.#members)
+    copy.follow(this.#table)
     copy.startDaemon()
     return copy
   }
@@ -96,6 +119,10 @@ export class Lab {
     }
     this.run(1_000)
     return 1 - replies / count
+  }
+
+  #spread(): void {
+    for (const machine of this.machines) this.world.after(this.world.random.integer(spreadUs), () => machine.follow(this.#table))
   }
 
   #addressIn(site: Site, from: number): string {

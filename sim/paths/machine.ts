@@ -1,5 +1,6 @@
 // A simulated machine: a device, and a daemon that drives the choice of paths as node/tunnel does. Its kernel forwards traffic by the
 // paths that were set last, also while the daemon is away.
+import { trafficCheckMs } from '../../protocol/paths/limits.ts'
 import { decodePathMessage, encodePathMessage } from '../../protocol/paths/messages.ts'
 import { Paths } from '../../protocol/paths/paths.ts'
 import { type Dial, type Endpoint, type KeptPath, type MachineId, noRelay, type Path, type PathMember, type Place } from '../../protocol/paths/types.ts'
@@ -13,6 +14,14 @@ export type Payload =
   | { readonly kind: 'message'; readonly bytes: Uint8Array }
   | { readonly kind: 'unreachable' }
   | { readonly kind: 'traffic'; readonly from: MachineId; readonly to: MachineId; readonly isReply: boolean; readonly done: () => void }
+
+/** The agreed table. */
+export interface Table {
+  readonly members: readonly PathMember[]
+  readonly ids: ReadonlySet<MachineId>
+  /** See `Paths.members`. */
+  readonly maySpare: boolean
+}
 
 /** How long a program takes that sets the device or asks it. */
 const commandUs = 15_000
@@ -29,14 +38,20 @@ export class Machine implements Host<Packet<Payload>> {
   isOn = true
   /** Of all messages that it has sent. */
   sentBytes = 0
+  sentMessages = 0
   dials = 0
   readonly #world: World
   readonly #internet: Internet<Packet<Payload>>
   #device: Device<Payload>
   #paths: Paths | undefined
-  #members: readonly PathMember[] = []
+  #table: Table = { members: [], ids: new Set(), maySpare: true }
   /** In force in the kernel, and kept on disk. */
-  #set: readonly Path[] = []
+  readonly #set = new Map<MachineId, Path>()
+  #hub: MachineId | undefined
+  /** To whom traffic has gone since the daemon last looked. */
+  readonly #talking = new Set<MachineId>()
+  /** The run that looks at it. */
+  #looking: Paths | undefined
   #tickUs: number | undefined
   #sampledUs = Number.NEGATIVE_INFINITY
   #commands = 0
@@ -62,19 +77,18 @@ export class Machine implements Host<Packet<Payload>> {
 
   arrive = (packet: Packet<Payload>, from: Endpoint): void => this.#device.receive(packet, { transport: 'udp', endpoint: from })
 
-  /** The agreed table. */
-  follow(members: readonly PathMember[]): void {
-    this.#members = members
-    this.#device.keep(members.map(({ id }) => id))
-    this.#input((paths, nowMs) => paths.members(members, nowMs))
+  follow(table: Table): void {
+    this.#table = table
+    this.#device.keep(table.ids)
+    this.#input((paths, nowMs) => paths.members(table.members, nowMs, table.maySpare))
   }
 
   startDaemon(): void {
-    const kept = new Map(this.#set.map((path): [string, KeptPath] => [`key ${path.id}`, path]))
-    this.#paths = new Paths({ self: this.id, inside: [], place: this.#place, kept }, this.#world.random.fork())
+    const kept = new Map([...this.#set.values()].map((path): [string, KeptPath] => [`key ${path.id}`, path]))
+    this.#paths = new Paths({ self: this.id, inside: [], place: this.#place, kept, hub: this.#hub }, this.#world.random.fork())
     this.#tickUs = undefined
-    this.follow(this.#members)
-    this.#input((paths, nowMs) => paths.sampled(this.#device.samples(), nowMs))
+    this.follow(this.#table)
+    this.#input((paths, nowMs) => this.#tellSamples(paths, nowMs))
   }
 
   stopDaemon(): void {
@@ -93,7 +107,7 @@ export class Machine implements Host<Packet<Payload>> {
     if (this.#paths === undefined) return this.startDaemon()
     this.#tick()
     // The table may have changed while it slept.
-    this.follow(this.#members)
+    this.follow(this.#table)
   }
 
   /** Sends one packet of a Pod; `done` is called if its reply comes. */
@@ -134,11 +148,12 @@ export class Machine implements Host<Packet<Payload>> {
   }
 
   #linkTo(id: MachineId): MachineId {
-    const relay = this.#set.find((path) => path.id === id)?.relay ?? noRelay
+    const relay = this.#set.get(id)?.relay ?? this.#hub ?? noRelay
     return relay === noRelay ? id : relay
   }
 
   #route(traffic: Payload & { readonly kind: 'traffic' }): void {
+    if (traffic.from === this.id) this.#talking.add(traffic.to)
     this.#device.send(this.#linkTo(traffic.to), traffic, 100)
   }
 
@@ -169,21 +184,42 @@ export class Machine implements Host<Packet<Payload>> {
     if (paths === undefined || !this.isOn) return
     const world = this.#world
     feed(paths, world.nowUs / 1_000)
-    const { isCopy, dials, send, needsSample, tickMs } = paths.ready()
+    const { isCopy, dials, send, paths: chosen, ended, needsSample, tickMs } = paths.ready()
     if (isCopy) return this.powerOff()
     for (const dial of dials) this.#dial(paths, dial)
     for (const { link, message } of send) {
       const bytes = encodePathMessage(message)
       this.sentBytes += bytes.length
+      this.sentMessages++
       this.#device.send(link, { kind: 'message', bytes }, bytes.length + headerBytes)
     }
-    const chosen = paths.all()
-    world.after(commandUs, () => { this.#set = chosen })
+    const { hub } = paths
+    world.after(commandUs, () => {
+      this.#hub = hub
+      for (const id of ended) this.#set.delete(id)
+      for (const path of chosen) this.#set.set(path.id, path)
+    })
+    if (paths.isSparse && this.#looking !== paths) this.#lookAtTraffic(paths)
     if (world.nowUs - this.#sampledUs >= sampleEveryUs[needsSample ? 'eager' : 'idle']) this.#sample(paths)
-    const tickUs = Math.max(world.nowUs, Math.ceil(tickMs * 1_000))
+    // Later by a little, or rounding may make it a tick that comes too early, for ever.
+    const tickUs = Math.max(world.nowUs, Math.floor(tickMs * 1_000) + 1)
     if (tickUs === this.#tickUs) return
     this.#tickUs = tickUs
     world.after(tickUs - world.nowUs, () => this.#tickUs === tickUs && this.#tick())
+  }
+
+  #lookAtTraffic(paths: Paths): void {
+    this.#looking = paths
+    this.#world.after(trafficCheckMs[paths.isHubLinked ? 'carried' : 'waiting'] * 1_000, () => {
+      if (this.#paths !== paths) return
+      this.#input((_, nowMs) => paths.used(this.#talking, nowMs))
+      this.#talking.clear()
+      this.#lookAtTraffic(paths)
+    })
+  }
+
+  #tellSamples(paths: Paths, nowMs: number): void {
+    paths.sampled(this.#device.samples(paths.all().map(({ id }) => id)), nowMs)
   }
 
   #dial(paths: Paths, dial: Dial): void {
@@ -209,7 +245,7 @@ export class Machine implements Host<Packet<Payload>> {
   #sample(paths: Paths): void {
     this.#sampledUs = this.#world.nowUs
     this.#world.after(commandUs, () => {
-      if (this.#paths === paths && this.#commands === 0) this.#input((_, nowMs) => paths.sampled(this.#device.samples(), nowMs))
+      if (this.#paths === paths && this.#commands === 0) this.#input((_, nowMs) => this.#tellSamples(paths, nowMs))
     })
   }
 }

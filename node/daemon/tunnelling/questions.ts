@@ -12,7 +12,7 @@ import { machineNetworks } from '../../platform/kernel/networks.ts'
 import { checkDevice } from '../../tunnel/device.ts'
 import { noWireGuard } from '../../tunnel/errors.ts'
 import { type TunnelMode, tunnelModes } from '../../tunnel/move.ts'
-import { readView, type Said } from '../../tunnel/report.ts'
+import { fitted, readView, type Said } from '../../tunnel/report.ts'
 import type { TunnelView } from '../../tunnel/types.ts'
 import { offeredNetworksMost } from '../limits.ts'
 
@@ -49,7 +49,11 @@ async function ownOffer({ peer }: Asker): Promise<Offer> {
 }
 
 /** This machine's answer to one of the two. */
-export const answer = async (asker: Asker, what: 'paths' | 'tunnel-offer'): Promise<Uint8Array> => frameOf(what === 'paths' ? asker.standing() : await ownOffer(asker))
+export async function answer(asker: Asker, what: 'paths' | 'tunnel-offer'): Promise<Uint8Array> {
+  if (what === 'tunnel-offer') return frameOf(await ownOffer(asker))
+  const { runs, view } = asker.standing()
+  return frameOf({ runs, view: view === undefined ? undefined : fitted(view) })
+}
 
 /** Nobody waits for a member that is known to be away. */
 async function ask({ peer, clock }: Asker, to: PeerRecord, what: string, timeoutMs: number): Promise<Json | undefined> {

@@ -3,7 +3,9 @@
 import { required } from '../../../protocol/base/assert.ts'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { Random } from '../../../protocol/base/random.ts'
+import { isTrusted } from '../../../protocol/base/roles.ts'
 import type { TunnelPlace } from '../../../protocol/base/tunnel-place.ts'
+import { sizeLevel, tunnelLevel } from '../../../protocol/message/limits.ts'
 import { addressIpv6Of, idOf } from '../../../protocol/paths/addresses.ts'
 import { safeMtu } from '../../../protocol/paths/limits.ts'
 import { chooseZone, type SiteMember } from '../../../protocol/paths/sites.ts'
@@ -41,6 +43,8 @@ export interface TunnellingDeps {
   readonly random: Random
   /** Whether the peer is in contact with a quorum. */
   readonly hasQuorum: () => boolean
+  /** What the cluster file says now. */
+  readonly file: () => PeerIdentity['file']
   /** Members that the tunnel has not reached for a while, with their addresses outside it. */
   readonly detour: (addresses: ReadonlyMap<PeerId, readonly string[]>) => void
 }
@@ -53,6 +57,14 @@ export interface TunnellingOptions {
   /** One that the machine has. */
   readonly address: string
   readonly file: string
+}
+
+/**
+ * Whether a large cluster may do without paths that nobody needs. A move from VXLAN checks every pair. A machine that has just joined does not
+ * know the level yet, and must not begin by dialling all others; machines that want every path get it from the others in any case.
+ */
+function maySpare({ network, level = 0 }: PeerIdentity['file']): boolean {
+  return network?.overlay === 'wireguard' && (level >= sizeLevel || level < tunnelLevel)
 }
 
 export class Tunnelling implements Startable {
@@ -68,6 +80,7 @@ export class Tunnelling implements Startable {
   readonly #firewall: Firewall
   readonly #mapping: PortMapping
   #members: readonly KnownPeer[] = []
+  #maySpare = false
   /** Members that were removed a moment ago. */
   readonly #leaving = new Map<KnownPeer, Timer>()
   /** Since when the tunnel has not reached a member, by its name. */
@@ -86,7 +99,7 @@ export class Tunnelling implements Startable {
     this.#deps = deps
     this.#range = range
     this.#publicKey = keys.publicKey
-    this.#mayRelay = identity.file.role === 'peer'
+    this.#mayRelay = isTrusted(identity.file)
     this.addresses = [place.address, ...(hasIpv6 ? [addressIpv6Of(idOf(range, place.address) ?? 0)] : [])]
     this.outside = new Outside(deps, settings.address, address, port)
     this.#mapping = new PortMapping({ clock, logger }, port, settings.mapPort)
@@ -127,7 +140,8 @@ export class Tunnelling implements Startable {
   follow(members: readonly KnownPeer[]): void {
     const before = this.#members
     this.#members = members.filter(({ tunnel }) => modeOf(tunnel) !== 'none' && isTunnelKey(tunnel?.key))
-    for (const gone of before.filter(({ peer }) => !members.some((member) => member.peer === peer))) {
+    const staying = new Set(members.map(({ peer }) => peer))
+    for (const gone of before.filter(({ peer }) => !staying.has(peer))) {
       this.#leaving.set(gone, this.#deps.clock.after(removalGraceMs, () => {
         this.#leaving.delete(gone)
         this.#tellMembers()
@@ -156,10 +170,14 @@ export class Tunnelling implements Startable {
   #tellMembers(): void {
     const isTaken = ({ name, tunnel }: KnownPeer): boolean => this.#members.some((member) => member.name === name || member.tunnel?.address === tunnel?.address)
     const leaving = [...this.#leaving.keys()].filter((member) => !isTaken(member))
-    this.#tunnel.members([...this.#members, ...leaving].flatMap((member): readonly TunnelMember[] => {
+    const members = [...this.#members, ...leaving].flatMap((member): readonly TunnelMember[] => {
       const { name, tunnel, role = 'peer' } = member
-      return tunnel === undefined ? [] : [{ name, address: tunnel.address, key: tunnel.key, mayRelay: role === 'peer', endpoints: endpointsOf(outerAddresses(member)) }]
-    }))
+      if (tunnel === undefined) return []
+      const endpoints = endpointsOf(outerAddresses(member))
+      return [{ name, address: tunnel.address, key: tunnel.key, mayRelay: isTrusted({ ...member, role }), holdsState: role === 'peer', endpoints }]
+    })
+    this.#maySpare = maySpare(this.#deps.file())
+    this.#tunnel.members(members, this.#maySpare)
   }
 
   async #mtu(): Promise<number> {
@@ -174,6 +192,7 @@ export class Tunnelling implements Startable {
   }
 
   async #check(): Promise<void> {
+    if (this.#maySpare !== maySpare(this.#deps.file())) this.#tellMembers()
     this.#noteMissed()
     const { paths, nat } = this.#tunnel.view()
     if (this.#detours !== '[]' && this.#deps.hasQuorum()) this.#tunnel.accepted()
@@ -187,9 +206,7 @@ export class Tunnelling implements Startable {
   /** A machine that was removed while it was off, or whose cluster has left the tunnel, hears of that only outside it. */
   #noteMissed(): void {
     const nowMs = this.#deps.clock.bootMs()
-    const reached = new Set(this.#tunnel.view().paths.flatMap(({ to, kind }) => (kind === 'none' ? [] : [to])))
-    const missed = this.#members.filter(({ name, tunnel }) => !reached.has(name) && tunnel?.address !== this.addresses[0])
-    this.#missedMs = new Map(missed.map(({ name }) => [name, this.#missedMs.get(name) ?? nowMs]))
+    this.#missedMs = new Map([...this.#tunnel.unreached()].map((name) => [name, this.#missedMs.get(name) ?? nowMs]))
     const own = this.outside.endpoints()
     const lost = this.#members.filter(({ name }) => nowMs - (this.#missedMs.get(name) ?? nowMs) >= detourAfterMs)
     const detours = lost.map(({ peer, endpoints = [] }) => [peer, endpoints.filter((address) => !own.includes(address))] as const)

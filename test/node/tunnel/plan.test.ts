@@ -7,6 +7,8 @@ import { frameReader, frameWriter } from '../../../node/platform/datagram-frames
 import { readDump } from '../../../node/tunnel/device.ts'
 import { keptText, parseKept } from '../../../node/tunnel/kept.ts'
 import { allowedIps, deviceChange, routeChange, routesOf } from '../../../node/tunnel/plan.ts'
+import { Roster } from '../../../node/tunnel/roster.ts'
+import { addressesInUse } from '../../../node/tunnel/rules.ts'
 
 const own = { id: 1, range: '10.248.0.0/20', pods: '10.244.0.0/14', hasIpv6: false }
 const relay = { id: 2, key: 'R', relay: 0, mtu: 1420, podCidr: '10.244.2.0/24' }
@@ -18,6 +20,12 @@ describe('tunnel / plan', () => {
       ['R', ['10.244.2.0/24', '10.244.3.0/24', '10.248.0.2/32', '10.248.0.3/32', '10.248.8.2/32']],
       ['F', ['10.248.8.3/32']],
     ])
+  })
+
+  it('the hub has the addresses of all machines without a path, but no link address of theirs', () => {
+    const hub = { ...relay, isHub: true }
+    deepEqual(allowedIps(own, [hub, far]).get('R'), ['10.244.0.0/14', '10.244.2.0/24', '10.248.0.0/21', '10.248.0.2/32', '10.248.8.2/32'])
+    deepEqual([...routesOf(own, [hub])], [['10.248.0.2/32', 1420], ['10.244.2.0/24', 1420], ['10.248.0.0/21', 1280], ['10.244.0.0/14', 1280]])
   })
 
   it('only what differs is set; a machine that is gone is removed, and a dialled one made anew', () => {
@@ -47,8 +55,19 @@ describe('tunnel / reading', () => {
     ] })
   })
 
+  it('the addresses to which traffic has gone, and whose they are', () => {
+    const listed = `table inet shoal_tunnel {
+      set punching { type ipv4_addr . inet_service\n flags timeout\n elements = { 10.248.0.4 . 7447 timeout 3s expires 1s } }
+      set talking { type ipv4_addr\n size 65535\n timeout 5s\n elements = { 10.244.3.0 expires 4s996ms, 10.248.0.2 timeout 5s expires 2s,\n 10.244.9.0 expires 1s } }
+      set talking6 { type ipv6_addr\n timeout 5s\n }
+      chain note { ip daddr 10.244.0.0/14 update @talking { ip daddr & 255.255.255.0 } accept } }`
+    const members = [2, 3].map((id) => ({ name: `m${id}`, address: `10.248.0.${id}`, key: String(id), mayRelay: false, holdsState: false, endpoints: [] }))
+    const roster = new Roster(own, members, new Map([['m3', '10.244.3.0/24']]))
+    deepEqual(addressesInUse(listed).map((address) => roster.withAddress(address)), [3, 2, undefined])
+  })
+
   it('what was kept comes back, and what is broken counts as absent', () => {
-    const kept = { paths: new Map([['A', { relay: 2, target: { host: 'a.example.org', port: 1, transport: 'tcp' as const } }]]), podCidrs: new Map([['a', '10.244.1.0/24']]), isCopy: true }
+    const kept = { paths: new Map([['A', { relay: 2, target: { host: 'a.example.org', port: 1, transport: 'tcp' as const } }]]), podCidrs: new Map([['a', '10.244.1.0/24']]), isCopy: true, hub: 2 }
     deepEqual(parseKept(keptText(kept)), kept)
     for (const text of ['', '\0\0', 'null', '[1]', '{"paths":3}', ' '.repeat(5_000_000)]) deepEqual(parseKept(text), { paths: new Map(), podCidrs: new Map(), isCopy: false })
     deepEqual([...parseKept('{"paths":{"A":{"relay":-1,"target":{"host":"--help","port":1,"transport":"udp"}}}}').paths], [['A', { relay: 0, target: undefined }]])

@@ -1,7 +1,7 @@
 // What doctor says of the tunnel, and the steps of a move onto it.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { type MoveInput, type Mover, planMove, type TunnelMode } from '../../../node/tunnel/move.ts'
-import { pathsReport, readView, type Said, tunnelFindings } from '../../../node/tunnel/report.ts'
+import { fitted, pathsReport, readView, type Said, tunnelFindings } from '../../../node/tunnel/report.ts'
 import type { PathView } from '../../../node/tunnel/types.ts'
 import type { NatKind, PathKind } from '../../../protocol/paths/types.ts'
 
@@ -13,6 +13,12 @@ describe('tunnel / report', () => {
   it('has each pair once, with the worse of what its ends say', () => {
     const { pairs } = pathsReport([said('a', '192.0.2.1', 'none', path('b', 'direct', { roundTripMs: 3 })), said('b', '10.0.0.1', 'port-keeping', path('a', 'none', { mtu: 1280 }))])
     deepEqual(pairs, [{ between: ['a', 'b'], kind: 'none', mtu: 1280 }])
+  })
+
+  it("a hub's many paths are cut to fit into an answer, and the worst stay", () => {
+    const paths = [...Array.from({ length: 1_000 }, (_, at) => path(`${'m'.repeat(50)}${at}`, 'direct')), path('lost', 'none')]
+    const view = fitted({ nat: 'none', isMapped: false, paths })
+    deepEqual([JSON.stringify(view).length < 64_000, view.paths[0]?.to], [true, 'lost'])
   })
 
   it('says nothing of direct paths', () => equal(texts([said('a', '192.0.2.1', 'none', path('b', 'direct')), said('b', '10.0.0.1', 'symmetric', path('a', 'direct'))]), ''))

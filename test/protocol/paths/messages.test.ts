@@ -23,6 +23,13 @@ describe('paths / messages', () => {
     fc.assert(fc.property(messages, (message) => deepEqual(decodePathMessage(encodePathMessage(message)), message)), seeded)
   })
 
+  it('what they say in a large cluster comes back, also beside padding', () => {
+    for (const size of [0, 1_420]) {
+      const message: PathMessage = { ...sample, kind: 'probe', size, sparse: { isIdle: true, neighbour: 900 } }
+      deepEqual(decodePathMessage(encodePathMessage(message)), message)
+    }
+  })
+
   it('come back with the clock of a machine that has run for years', () => {
     const old = { ...sample, sentMs: 2 ** 38 + 1, echoMs: 2 ** 38 }
     deepEqual(decodePathMessage(encodePathMessage(old)), old)

@@ -50,6 +50,15 @@ describe('sim / paths / every pair of networks', () => {
     }
   })
 
+  it('machines that start at once settle on one of several relays', () => {
+    const lab = new Lab(1)
+    const [one, other] = [lab.enrol('symmetric', 'peer'), lab.enrol('symmetric', 'peer')]
+    for (let server = 0; server < 4; server++) lab.enrol('public', 'peer')
+    lab.startAll()
+    lab.run(5_000)
+    deepEqual([lab.kind(one, other), lab.kind(other, one)], ['relay', 'relay'])
+  })
+
   it('each machine knows its kind of NAT', () => {
     const { lab } = cluster(1, ['public', 'public', 'restricted', 'symmetric', 'no-udp'])
     deepEqual(lab.machines.map(({ paths }) => paths?.nat()), ['none', 'none', 'port-keeping', 'symmetric', 'udp-blocked'])
