@@ -41,7 +41,7 @@ export const relaysCutOff: Fixed = {
   ...large,
   network: lan, slowDisk: 1, thinkUs: 200_000, watches: 0,
   faultyUs: 60_000_000, clients: 1, drift: 0.02, apartUs: 20_000_000, guests: { count: 4, troubleUs: 10_000_000 },
-  faults: { ...noFaults, partitionUs: 10_000_000, stuporUs: 30_000_000 },
+  faults: { ...noFaults, partitionUs: 10_000_000, stuporUs: 30_000_000, swizzleUs: 10_000_000 },
 }
 
 /** With a member that says anything. */

@@ -9,7 +9,7 @@ import { noWorks } from './checkers/guests.ts'
 import { watchLeases } from './checkers/leases.ts'
 import { excessOf, mostUnsavedBytes, unsavedExcess } from './checkers/memory.ts'
 import { leaderCompleteness, logMatching } from './checkers/logs.ts'
-import { noLeaseOfPastTerms } from './checkers/relays.ts'
+import { committedPushes, grantedLeases } from './checkers/relays.ts'
 import { liarsRights } from './checkers/rights.ts'
 import { stateMachineSafety } from './checkers/states.ts'
 import { countSuspicions } from './checkers/suspicions.ts'
@@ -68,7 +68,8 @@ export function runOnce(options: RunOptions, createEngine: CreateEngine, recordi
   const told = watchSafety()
   const suspicions = countSuspicions((peer) => cluster.runningMember(peer) !== undefined)
   const copies = countCopies()
-  const ofLarge = options.smallUpTo === undefined ? [] : [copies, noLeaseOfPastTerms('liar')]
+  const pushes = committedPushes((peer) => cluster.byId(peer).engine.status().commit, 'liar')
+  const ofLarge = options.smallUpTo === undefined ? [] : [copies, pushes, grantedLeases('liar')]
   const watcher = allWatchers([...ofLarge, suspicions, elections, logMatching(), leaderCompleteness(), states, writes, oneHolder(fencedPrefix), told, ...(keepsTime(options) ? [noTimeByOneClock(() => cluster.times)] : []), ...(options.liar === undefined ? [] : [liarsRights('liar')]), ...(options.guests === undefined ? [] : [noWorks((peer) => cluster.isGuest(peer))])])
   const cluster: Cluster = new Cluster(world, options, createEngine, watcher)
   const workload = new Workload(cluster, heard)

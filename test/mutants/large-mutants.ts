@@ -1,6 +1,6 @@
 // Wrong variants of the ways of large clusters: the tree, and leases in bulk.
 import { scenario } from './mutant.ts'
-import type { Mutant } from './mutant.ts'
+import type { Edit, Mutant } from './mutant.ts'
 
 const engine = 'protocol/engine/engine.ts'
 const leases = 'protocol/engine/leases.ts'
@@ -10,8 +10,9 @@ const subscribers = 'protocol/engine/subscribers.ts'
 const mends = scenario('a tree whose root falls silent mends itself')
 const cutOff = scenario('relays and leaders that are cut off with their guests (P24)')
 const stolen = scenario('a large cluster with a guest that says anything')
-/** Guests are heard whatever they say, so that the guard behind this one is the only one. */
-const guestsAreHeard = { file: engine, find: ' || (this.#roster.isGuest(from) && !isOfGuests(message))', replace: '' }
+
+/** Guests are heard if they say this, so that the guard behind this one is the only one. */
+const heardOfGuests = (kind: string): Edit => ({ file: engine, find: "|| body.kind === 'leaseAsk'", replace: `|| body.kind === 'leaseAsk' || body.kind === '${kind}'` })
 
 const treeMutants: readonly Mutant[] = [
   {
@@ -47,7 +48,7 @@ const treeMutants: readonly Mutant[] = [
     file: spreading,
     find: 'if (this.#subscription.accepts(from, message)) this.#pushed',
     replace: 'this.#subscription.accepts(from, message), this.#pushed',
-    also: guestsAreHeard,
+    also: heardOfGuests('pushed'),
     hunts: stolen,
   },
   {
@@ -55,7 +56,7 @@ const treeMutants: readonly Mutant[] = [
     file: subscribers,
     find: 'if (!mayHold(peer)) return',
     replace: '',
-    also: guestsAreHeard,
+    also: heardOfGuests('subscribe'),
     hunts: stolen,
   },
 ]
@@ -94,7 +95,7 @@ const bulkMutants: readonly Mutant[] = [
     file: engine,
     find: " && this.#roster.record(from)?.role === 'peer') this.#leases.bulkArrived",
     replace: ') this.#leases.bulkArrived',
-    also: guestsAreHeard,
+    also: heardOfGuests('bulkAsk'),
     hunts: stolen,
   },
   {

@@ -6,7 +6,7 @@ import type { GossipBatch } from '../../protocol/message/message.ts'
 import { countCopies } from '../../sim/checkers/copies.ts'
 import { electionSafety } from '../../sim/checkers/elections.ts'
 import { watchLeases } from '../../sim/checkers/leases.ts'
-import { noLeaseOfPastTerms } from '../../sim/checkers/relays.ts'
+import { grantedLeases } from '../../sim/checkers/relays.ts'
 import { stateMachineSafety } from '../../sim/checkers/states.ts'
 import { exactlyOnce } from '../../sim/checkers/writes.ts'
 import type { SimGuest } from '../../sim/guest.ts'
@@ -81,7 +81,7 @@ export class SizeTrial {
 
   /** Builds the cluster, and waits until five vote. */
   constructor(machines: number, seed = 1) {
-    const safety = [this.#elections, stateMachineSafety(), exactlyOnce(), noLeaseOfPastTerms('')]
+    const safety = [this.#elections, stateMachineSafety(), exactlyOnce(), grantedLeases()]
     const watcher = allWatchers([...safety, this.#copies, {
       carried: (from, to, message) => {
         this.#count(from, 1, this.#isWeighing ? encodeMessage(clusterId, message).length : 0)

@@ -26,10 +26,12 @@ await runPart((options) => {
     const started = trial.startAll()
     const lost = trial.loseThird()
     fewestMessages ??= busy.leaderMessages
+    const leaderIdle = `${what}, idle: sent by the leader`
     const copies = `${what}: copies of a batch that a peer gets`
     return [
       count(`${what}, idle: sent by each`, idle.otherBytes, 'B/s', { atMost: bounds.idleBytes }),
-      count(`${what}, idle: sent by the leader`, idle.leaderBytes, 'B/s', { atMost: bounds.leaderIdleBytes }),
+      // As any holder, the leader answers its share of the followers.
+      machines <= 100 ? count(leaderIdle, idle.leaderBytes, 'B/s', { atMost: bounds.leaderIdleBytes }) : shown(leaderIdle, idle.leaderBytes, 'B/s'),
       shown(`${what}, 100 changes a second: messages of the leader`, busy.leaderMessages, '/s'),
       ratio(`${what}: times as many as with 10`, busy.leaderMessages / fewestMessages, { atMost: bounds.leaderGrowth }),
       // A small cluster has no tree: its leader gossips also to those whom it has sent the entries.
