@@ -20,8 +20,8 @@ export async function runPart(measure: (options: BenchOptions) => readonly Figur
 }
 
 /** Runs the part in this file. One that ends without its figures has missed a bound, and the others still run. */
-export function figuresOfPart(file: string, { quick }: BenchOptions): readonly Figure[] {
-  const words = ['--expose-gc', file, '--json', ...(quick ? ['--quick'] : [])]
+export function figuresOfPart(file: string, { quick, machines }: BenchOptions): readonly Figure[] {
+  const words = ['--expose-gc', file, '--json', ...(quick ? ['--quick'] : []), ...(machines === undefined ? [] : ['--machines', String(machines)])]
   const { stdout } = spawnSync(process.execPath, words, { encoding: 'utf8', maxBuffer: mostOutputBytes, stdio: ['ignore', 'pipe', 'inherit'] })
   const lastLine = stdout.trimEnd().split('\n').at(-1) ?? ''
   if (!lastLine.startsWith('{"figures"')) return [count(`${basename(file)} ended without figures`, 1, '', { atMost: 0 })]
