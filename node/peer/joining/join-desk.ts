@@ -158,7 +158,7 @@ export class JoinDesk {
     if (dataKey === undefined) return notYet
     const agreed = agreedLevel(store)
     if (application.level < agreed) return other(featureLevelUnknown.make({ agreed, known: application.level }).message)
-    const placed = placeNewcomer(store, application)
+    const placed = placeNewcomer(store, application, invitation.role)
     if ('why' in placed) return other(placed.why)
     const { role, conditions } = invitation.role === 'peer' ? placeOfTrusted(store, this.#holders) : { role: invitation.role, conditions: [] }
     const record = storedRecord({ peer, name, ...standingOf(role), ...placed.location, zone })
