@@ -1,6 +1,6 @@
 // What the API of a cluster of three gives to many clients at once: reads, writes, long lists, watches and a mass deletion, and the memory
 // that 10,000 Pods take. The Pods are for a scheduler that does not exist, so none of them runs. parts/api-client.ts measures, in turns
-// with Kubernetes or with a plain TLS server.
+// with Kubernetes or with a plain TLS server. `--only create1,quota` runs some stages alone.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Client } from '../../node/client/client.ts'
@@ -12,6 +12,7 @@ import { BenchCluster, secondsUntil } from './cluster.ts'
 import { benchOptions } from './figures.ts'
 import type { ApiOrder } from './parts/api-client.ts'
 import { namespace, podOf } from './parts/api-pod.ts'
+import { chosenStages } from './parts/api-stages.ts'
 
 const apiPort = 6443
 const accountTimeoutSeconds = 20
@@ -26,7 +27,8 @@ async function prepare(client: Client): Promise<void> {
   if (Number.isNaN(took)) throw new Error('the first Pod could not be created')
 }
 
-const options = benchOptions(process.argv.slice(2))
+const { only, others } = chosenStages(process.argv.slice(2))
+const options = benchOptions(others)
 // The baselines have no tunnel between their replicas either.
 const cluster = await BenchCluster.open(options.home, '--overlay', 'vxlan')
 const folder = mkdtempSync(join(cluster.home, 'bench-'))
@@ -35,7 +37,7 @@ try {
   await prepare(client)
   const pids = await cluster.local.pids()
   const order: ApiOrder = {
-    options, rootless, folder, kubeconfig: cluster.local.kubeconfig,
+    options, only, rootless, folder, kubeconfig: cluster.local.kubeconfig,
     peers: cluster.local.machines.map(({ name, address }) => ({ host: address, port: apiPort, pid: pids.get(name)?.pid ?? 0 })),
   }
   const user = rootless ? ['-U', '--preserve-credentials'] : []

@@ -3,17 +3,20 @@
 import { join } from 'node:path'
 import { measureFirst } from '../busy.ts'
 import { describeLoad } from '../cluster.ts'
-import { answer, type BenchOptions } from '../figures.ts'
+import { answer, type BenchOptions, type Figure } from '../figures.ts'
 import { kubeconfigAccess } from '../kubeconfig-access.ts'
 import { figuresOfRow } from './api-bounds.ts'
 import { askOnce, requests } from './api-loads.ts'
+import { quotaFigures } from './api-quota.ts'
 import { apiSizes, measureRounds } from './api-rounds.ts'
 import { type Server, type Side, type StartedSide, startKubernetes, startPlain } from './api-sides.ts'
+import type { Stage } from './api-stages.ts'
 import { missingPrograms, threeReplicas } from './control-plane.ts'
 
 /** What api.ts passes as the argument. */
 export interface ApiOrder {
   readonly options: BenchOptions
+  readonly only: readonly Stage[]
   readonly kubeconfig: string
   /** A folder for files that are gone afterwards. */
   readonly folder: string
@@ -35,18 +38,26 @@ async function startPlainTwin(): Promise<StartedSide> {
   return startPlain({ kubeconfig: order.kubeconfig, host: '127.0.0.1', logFile: join(order.folder, 'plain.log'), pod, pods: size.pods })
 }
 
-const missing = missingPrograms()
-const kind = missing.length === 0 ? 'kubernetes' : 'plain'
-say(kind === 'kubernetes' ? 'in turns with three replicas of Kubernetes' : `in turns with a plain TLS server; not in the PATH: ${missing.join(', ')}`)
-const baseline = kind === 'kubernetes' ? await startKubernetes('Kubernetes', threeReplicas) : await startPlainTwin()
-// Not before: the baseline would have the same priority.
-const stepBack = order.rootless ? undefined : measureFirst()
-try {
-  const rows = await measureRounds({ ours, baseline }, size, say)
-  const figures = rows.flatMap((row) => figuresOfRow(row, kind, baseline.name))
-  say(describeLoad())
-  process.exitCode = answer(figures, order.options, (line) => process.stdout.write(`${line}\n`))
-} finally {
-  stepBack?.()
-  await baseline.end()
+async function first(measure: () => Promise<readonly Figure[]>): Promise<readonly Figure[]> {
+  const stepBack = order.rootless ? undefined : measureFirst()
+  return measure().finally(stepBack)
 }
+
+async function besideBaseline(): Promise<readonly Figure[]> {
+  const missing = missingPrograms()
+  const kind = missing.length === 0 ? 'kubernetes' : 'plain'
+  say(kind === 'kubernetes' ? 'in turns with three replicas of Kubernetes' : `in turns with a plain TLS server; not in the PATH: ${missing.join(', ')}`)
+  const baseline = kind === 'kubernetes' ? await startKubernetes('Kubernetes', threeReplicas) : await startPlainTwin()
+  // Not before: the baseline would have the same priority.
+  return first(async () => {
+    const rows = await measureRounds({ ours, baseline }, size, say, order.only)
+    return rows.flatMap((row) => figuresOfRow(row, kind, baseline.name))
+  }).finally(baseline.end)
+}
+
+const figures = [
+  ...order.only.some((stage) => stage !== 'quota') ? await besideBaseline() : [],
+  ...order.only.includes('quota') ? await first(() => quotaFigures(ours, size, say)) : [],
+]
+say(describeLoad())
+process.exitCode = answer(figures, order.options, (line) => process.stdout.write(`${line}\n`))

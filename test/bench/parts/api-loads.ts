@@ -96,8 +96,7 @@ function refuseFailures(side: Side, { failures, count }: LoadResult): void {
   if (failures > 0) throw new Error(`${side.name}: ${failures} of ${count + failures} requests failed`)
 }
 
-/** One load over kept connections. Throws if a request fails. */
-export async function load(side: Side, { template, clients, numberOf, durationMs = longestMs, ...options }: Loop): Promise<Throughput> {
+async function runLoop(side: Side, { template, clients, numberOf, durationMs = longestMs, ...options }: Loop): Promise<LoadResult & { readonly spentMs: number }> {
   const asks = (await connect(side, clients)).map((connection) => ({ connection, fill: template.copy() }))
   const beforeMs = processorMsOf(side)
   const result = await runLoad({ clients, durationMs, firstClient: 0, ...options }, async (client, turn) => {
@@ -106,8 +105,19 @@ export async function load(side: Side, { template, clients, numberOf, durationMs
   })
   const spentMs = processorMsOf(side) - beforeMs
   for (const { connection } of asks) connection.close()
+  return { ...result, spentMs }
+}
+
+/** One load over kept connections. Throws if a request fails. */
+export async function load(side: Side, loop: Loop): Promise<Throughput> {
+  const result = await runLoop(side, loop)
   refuseFailures(side, result)
-  return { perSecond: (result.count / result.elapsedMs) * 1000, p99Ms: quantile(result.latenciesMs, 0.99), processorMs: spentMs / result.count }
+  return { perSecond: (result.count / result.elapsedMs) * 1000, p99Ms: quantile(result.latenciesMs, 0.99), processorMs: result.spentMs / result.count }
+}
+
+/** How many requests of a load were not refused. */
+export async function succeeded(side: Side, loop: Loop): Promise<number> {
+  return (await runLoop(side, loop)).count
 }
 
 /** One client lists all Pods again and again, while others read and patch through the same server. */

@@ -5,6 +5,7 @@ import { residentMiB } from '../idle.ts'
 import { inTurns, medians, pick, type Turn } from '../turns.ts'
 import { deletionSeconds, listBesideOthers, load, type Loop, type NumberOf, requests, type Throughput, wait, watchP99Ms } from './api-loads.ts'
 import type { Side } from './api-sides.ts'
+import { type Stage, stages } from './api-stages.ts'
 
 /** How much is measured, and for how long. */
 export interface ApiSize {
@@ -27,6 +28,9 @@ const creates = [{ key: 'create1', clients: 1, share: 0.1 }, { key: 'create16', 
 const watches = [{ key: 'watch1000', watchers: 1_000, perSecond: 10 }, { key: 'watch100', watchers: 100, perSecond: 100 }] as const
 const getClients = 32
 const patchClients = 64
+const fillClients = 64
+/** The stages that work on all Pods. */
+const needingPods: readonly Stage[] = ['memory', 'patch', 'list', 'watch1000', 'watch100', 'deletion']
 /** Before each turn: the other side's controllers and garbage collector are still busy with its last one. */
 const pauseMs = 500
 
@@ -47,9 +51,13 @@ class Rounds {
   readonly #sides: Turn<Side>
   readonly #size: ApiSize
   readonly #say: (line: string) => void
+  readonly #only: readonly Stage[]
+  /** The first Pod is there from the beginning. */
+  #made = 1
   readonly #anyPod: NumberOf = (client, turn) => (client * 7_919 + turn) % this.#size.pods
 
-  constructor(sides: Turn<Side>, size: ApiSize, say: (line: string) => void) {
+  constructor(sides: Turn<Side>, size: ApiSize, say: (line: string) => void, only: readonly Stage[]) {
+    this.#only = only
     this.#sides = sides
     this.#size = size
     this.#say = say
@@ -88,19 +96,26 @@ class Rounds {
 
   async creates(): Promise<void> {
     const { pods, rounds } = this.#size
-    let made = 1
-    for (const { key, clients, share } of creates) {
-      const first = made
-      const wanted = share === undefined ? pods - made : pods * share
+    for (const { key, clients, share } of creates.filter((one) => this.#only.includes(one.key))) {
+      const first = this.#made
+      const wanted = share === undefined ? pods - first : pods * share
       const each = Math.ceil(wanted / clients / rounds)
       const name = `create, ${clients} clients`
       const turns = await this.#loads(key, name, (round) => ({
         template: requests.create, clients, turns: each,
         numberOf: (client, turn) => first + (round * each + turn) * clients + client,
       }))
-      made += rounds * each * clients
+      this.#made += rounds * each * clients
       if (share === undefined) this.#add('createP99', `${name}, p99`, 'ms', pick(turns, ({ p99Ms }) => p99Ms))
     }
+  }
+
+  /** Makes the Pods that no row has made, unmeasured. */
+  async fill(): Promise<void> {
+    const first = this.#made
+    const turns = Math.ceil((this.#size.pods - first) / fillClients)
+    const loop: Loop = { template: requests.create, clients: fillClients, turns, durationMs: Infinity, numberOf: (client, turn) => first + turn * fillClients + client }
+    if (turns > 0) await this.#inTurns(1, (side) => load(side, loop))
   }
 
   async patches(): Promise<void> {
@@ -118,7 +133,7 @@ class Rounds {
 
   async watches(): Promise<void> {
     const { rounds, spanMs } = this.#size
-    for (const { key, watchers, perSecond } of watches) {
+    for (const { key, watchers, perSecond } of watches.filter((one) => this.#only.includes(one.key))) {
       const turns = await this.#inTurns(rounds, (side) => watchP99Ms(side, { watchers, perSecond, durationMs: spanMs, numberOf: this.#anyPod }))
       this.#add(key, `${watchers} watchers, ${perSecond} changes/s: until each has it, p99`, 'ms', turns)
     }
@@ -137,16 +152,17 @@ class Rounds {
   }
 }
 
-/** Runs all rounds. Throws if a request fails on either side. */
-export async function measureRounds(sides: Turn<Side>, size: ApiSize, say: (line: string) => void): Promise<readonly Row[]> {
-  const rounds = new Rounds(sides, size, say)
-  await rounds.gets()
+/** Runs the rounds of these stages. Throws if a request fails on either side. */
+export async function measureRounds(sides: Turn<Side>, size: ApiSize, say: (line: string) => void, only: readonly Stage[] = stages): Promise<readonly Row[]> {
+  const rounds = new Rounds(sides, size, say, only)
+  if (only.includes('get')) await rounds.gets()
   await rounds.creates()
-  await rounds.memory(`${size.pods} Pods`, size.settleMs)
-  await rounds.patches()
-  await rounds.lists()
+  if (needingPods.some((stage) => only.includes(stage))) await rounds.fill()
+  if (only.includes('memory')) await rounds.memory(`${size.pods} Pods`, size.settleMs)
+  if (only.includes('patch')) await rounds.patches()
+  if (only.includes('list')) await rounds.lists()
   await rounds.watches()
-  await rounds.memory(`${size.pods} changed Pods`, size.restMs)
-  await rounds.deletion()
+  if (only.includes('memory')) await rounds.memory(`${size.pods} changed Pods`, size.restMs)
+  if (only.includes('deletion')) await rounds.deletion()
   return rounds.rows
 }
