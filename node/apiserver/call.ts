@@ -55,6 +55,16 @@ export type WatchFrame =
   | { readonly kind: 'bookmark'; readonly revision: number; readonly initialEnd: boolean }
   | { readonly kind: 'error'; readonly status: StatusBody }
 
+/** The frames of one watch, for one consumer: by promises, or without any. It begins with the first question. */
+export interface WatchFrames extends AsyncIterable<WatchFrame> {
+  /** The next frame; undefined if there is none yet. */
+  take(): WatchFrame | 'end' | undefined
+  /** Right after `take` has found none: calls `wake` once, when that may be otherwise. It must only take note. */
+  whenMore(wake: () => void): void
+  /** Frees everything at once. Safe to call twice. */
+  close(): void
+}
+
 /** Headers of an answer that another server gave. */
 export type PassedHeaders = { readonly [name: string]: string | readonly string[] }
 
@@ -80,7 +90,7 @@ export type Answer =
       readonly remaining?: number | undefined
       readonly stale?: Staleness | undefined
     }
-  | { readonly kind: 'watch'; readonly definition: ResourceDefinition; readonly frames: AsyncIterable<WatchFrame> }
+  | { readonly kind: 'watch'; readonly definition: ResourceDefinition; readonly frames: WatchFrames }
   /** A value made for this answer; `definition` when it is an object of that kind that is not stored (dry run). */
   | {
       readonly kind: 'value'

@@ -7,6 +7,7 @@ import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import type { ClientCertificate } from '../identity/authentication.ts'
 import { uidAttribute } from '../identity/users.ts'
+import { chunkedLines, joinedLines } from './http/joined-lines.ts'
 
 export type Headers = { readonly [name: string]: string | readonly string[] }
 
@@ -55,6 +56,8 @@ export interface Exchange {
 export interface Sink {
   /** Resolves when more may be written; false once the client is gone. */
   write(bytes: Uint8Array): Promise<boolean>
+  /** The same for lines that leave at once and together, none of them empty. Undefined if more may be written right away. */
+  send(lines: readonly Uint8Array[]): Promise<boolean> | undefined
   end(): void
 }
 
@@ -162,7 +165,9 @@ export function exchangeOfHttp1(request: IncomingMessage, response: ServerRespon
     begin: (code, headers) => {
       response.writeHead(code, mutable(headers))
       response.flushHeaders()
-      return sinkOf(response)
+      // Node would make four writes of each line, and hold them until the next tick. An answer that waits behind another has no socket yet.
+      const own = response.chunkedEncoding ? response.socket : null
+      return own === null ? sinkOf(response) : { ...sinkOf(response), send: (lines) => sendTo(own, chunkedLines(lines)) }
     },
   }
 }
@@ -269,27 +274,30 @@ async function* piecesOf(source: Readable): AsyncGenerator<Uint8Array> {
 
 function sinkOf(target: Writable): Sink {
   return {
-    write: (bytes) => new Promise((resolve) => {
-      if (target.destroyed || target.writableEnded) {
-        resolve(false)
-        return
-      }
-      if (target.write(bytes)) {
-        resolve(true)
-        return
-      }
-      const done = (more: boolean) => (): void => {
-        target.off('drain', drained)
-        target.off('close', closed)
-        resolve(more)
-      }
-      const drained = done(true)
-      const closed = done(false)
-      target.on('drain', drained)
-      target.on('close', closed)
-    }),
+    write: (bytes) => sendTo(target, bytes) ?? Promise.resolve(true),
+    send: (lines) => sendTo(target, joinedLines(lines)),
     end: () => {
       if (!target.destroyed) target.end()
     },
   }
+}
+
+function sendTo(target: Writable, bytes: Uint8Array): Promise<boolean> | undefined {
+  if (target.destroyed || target.writableEnded) return Promise.resolve(false)
+  return target.write(bytes) ? undefined : drainOf(target)
+}
+
+/** False if it is closed instead. */
+function drainOf(target: Writable): Promise<boolean> {
+  return new Promise((resolve) => {
+    const done = (more: boolean) => (): void => {
+      target.off('drain', drained)
+      target.off('close', closed)
+      resolve(more)
+    }
+    const drained = done(true)
+    const closed = done(false)
+    target.on('drain', drained)
+    target.on('close', closed)
+  })
 }

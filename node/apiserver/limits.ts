@@ -47,8 +47,13 @@ export const keepAliveMs = 180_000
 export const acceptedFirstMost = 16
 /** If processors are short, requests that come in crowds wait at most so long for more. Twice as long saved no more than the noise hides. */
 export const cohortWaitMs = 2
-/** If processors are short, a watch rests so long after it has written. Longer: clients hear later. With half of it nothing was saved. */
+/** If processors are short, a watch rests so many times as long as the round took in which it wrote. More: clients hear later; less: more packets. */
+export const watchRestFactor = 3
+/** But no shorter and no longer than this. */
+export const watchGatherLeastMs = 5
 export const watchGatherMs = 40
+/** Lines of events that are kept in one turn for other watchers; further ones are made for each. */
+export const sharedLinesBytes = 8 * 1024 * 1024
 /** Processors are short if the main thread waited for one for more than this share of its time. */
 export const shortageShare = 0.2
 /** The same for the daemon's own watches. Their wait delays no answer, so it pays sooner. */

@@ -1,6 +1,6 @@
 // A state as somebody sees it who sees some objects otherwise than they are stored, or not at all: decrypted, or only in outline. Keys and
 // revisions are those of the state. What an object looks like is its callers' matter.
-import type { RangeOptions, RangeResult, StateReader, StateWatch, StoredValue, StoreEvent } from './types.ts'
+import type { RangeOptions, RangeResult, StateReader, StateWatch, StoredValue, StoreEvent, WatchBatch } from './types.ts'
 
 /** How somebody sees a state. */
 export interface Sight {
@@ -59,11 +59,14 @@ function eventsShown(events: readonly StoreEvent[], { see, hides }: Sight): read
 }
 
 function watchShown(watch: StateWatch, sight: Sight): StateWatch {
+  const shown = ({ events, revision }: WatchBatch): WatchBatch => ({ events: eventsShown(events, sight), revision })
   return {
-    next: async () => {
-      const batch = await watch.next()
-      return { ...batch, events: eventsShown(batch.events, sight) }
+    next: async () => shown(await watch.next()),
+    take: () => {
+      const batch = watch.take()
+      return batch === undefined ? undefined : shown(batch)
     },
+    whenMore: (wake) => watch.whenMore(wake),
     idleAt: () => watch.idleAt(),
     close: () => watch.close(),
   }

@@ -23,7 +23,11 @@ export interface WatchBatch {
 export interface StateWatch {
   /** Waits for changes. Rejects with a `behind` error when the queue overflowed (the consumer lists again), with the signal's reason when closed. */
   next(): Promise<WatchBatch>
-  /** While `next` waits: the revision up to which the consumer has got everything, also if none of it was for it. Otherwise undefined. */
+  /** The same without a promise: undefined if there is nothing yet. Throws what `next` rejects with. */
+  take(): WatchBatch | undefined
+  /** After `take` has found nothing: calls `wake` once, when that may be otherwise. That is in the middle of a change, so it must only take note. */
+  whenMore(wake: () => void): void
+  /** If nothing is left to take: the revision up to which the consumer has got everything, also if none of it was for it. */
   idleAt(): Revision | undefined
   close(): void
 }

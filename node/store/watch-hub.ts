@@ -127,11 +127,6 @@ interface Hub {
   readonly remove: () => void
 }
 
-interface Waiting {
-  readonly resolve: (batch: WatchBatch) => void
-  readonly reject: (reason: unknown) => void
-}
-
 /** One consumer's queue. */
 class Watch implements StateWatch {
   readonly prefix: string
@@ -140,7 +135,7 @@ class Watch implements StateWatch {
   #queuedEvents: number
   /** The consumer has been given, or has queued, everything up to here. */
   #seen: number
-  #waiting: Waiting | undefined
+  #wake: (() => void) | undefined
   #ended: unknown
 
   constructor(prefix: string, missed: readonly WatchBatch[], revision: number, hub: Hub) {
@@ -153,16 +148,27 @@ class Watch implements StateWatch {
   }
 
   next(): Promise<WatchBatch> {
-    assert(this.#waiting === undefined, 'a watch has one consumer')
-    const batch = this.#queue.shift()
-    if (batch !== undefined) {
-      this.#queuedEvents = Math.max(0, this.#queuedEvents - batch.events.length)
-      return Promise.resolve(batch)
-    }
-    if (this.#ended !== undefined) return Promise.reject(this.#ended)
+    assert(this.#wake === undefined, 'a watch has one consumer')
     return new Promise((resolve, reject) => {
-      this.#waiting = { resolve, reject }
+      const look = (): void => {
+        const batch = this.#ended === undefined ? this.take() : undefined
+        if (batch !== undefined) resolve(batch)
+        else if (this.#ended === undefined) this.whenMore(look)
+        else reject(this.#ended)
+      }
+      look()
     })
+  }
+
+  take(): WatchBatch | undefined {
+    if (this.#ended !== undefined) throw this.#ended
+    const batch = this.#queue.shift()
+    if (batch !== undefined) this.#queuedEvents = Math.max(0, this.#queuedEvents - batch.events.length)
+    return batch
+  }
+
+  whenMore(wake: () => void): void {
+    this.#wake = wake
   }
 
   /** The revision of the oldest change that its consumer has not taken yet. */
@@ -178,16 +184,16 @@ class Watch implements StateWatch {
   push(batch: WatchBatch): boolean {
     // A watch from a revision that this peer has yet to reach: its consumer has seen these already, elsewhere.
     if (batch.revision < this.#seen) return true
-    if (this.#queuedEvents + batch.events.length > watchQueueEvents && this.#waiting === undefined) return false
+    if (this.#queuedEvents + batch.events.length > watchQueueEvents && this.#wake === undefined) return false
     this.#seen = batch.revision
-    if (this.#deliver(batch)) return true
     this.#queue.push(batch)
     this.#queuedEvents += batch.events.length
+    this.#tell()
     return true
   }
 
   idleAt(): number | undefined {
-    return this.#waiting === undefined ? undefined : Math.max(this.#seen, this.#hub.revision())
+    return this.#queue.length > 0 || this.#ended !== undefined ? undefined : Math.max(this.#seen, this.#hub.revision())
   }
 
   /** Ends the watch; what was queued is dropped, since the consumer has to begin again or is gone. */
@@ -196,14 +202,12 @@ class Watch implements StateWatch {
     this.#ended = reason
     this.#queue = []
     this.#hub.remove()
-    this.#waiting?.reject(reason)
-    this.#waiting = undefined
+    this.#tell()
   }
 
-  #deliver(batch: WatchBatch): boolean {
-    if (this.#waiting === undefined) return false
-    this.#waiting.resolve(batch)
-    this.#waiting = undefined
-    return true
+  #tell(): void {
+    const wake = this.#wake
+    this.#wake = undefined
+    wake?.()
   }
 }

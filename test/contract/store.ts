@@ -136,12 +136,11 @@ export function describeStore(factory: StoreFactory): void {
 
   it('tells an idle watch how far it has seen everything', async () => {
     const watch = store.watch(pods, 0)
-    const next = watch.next()
     apply(make.put('/registry/core/secrets/default/s', 'x'))
     assert.equal(watch.idleAt(), 1)
-    apply(make.put(pod('a'), 'x'), make.put('/registry/core/secrets/default/s', 'y'))
-    assert.equal(watch.idleAt(), undefined, 'its consumer may not have seen the change yet')
-    assert.equal((await next).revision, 2)
+    apply(make.put('/registry/core/secrets/default/s', 'y'), make.put(pod('a'), 'x'))
+    assert.equal(watch.idleAt(), undefined, 'its consumer has not seen the change yet')
+    assert.deepEqual([(await watch.next()).revision, watch.take(), watch.idleAt()], [3, undefined, 3])
   })
 
   it('shows a narrow reader the rows with its value, and each change by which one comes or goes', async () => {

@@ -1,16 +1,24 @@
-// Events of watches as lines. All who watch the same objects get the same bytes one after the other, so the last line is kept for the next
-// watcher. It is one line and no cache: whatever else is asked for takes its place.
+// Events of watches as lines. All who watch the same objects get the same bytes in the same turn, so each line is made once and kept until
+// that turn has ended.
+import { atEndOfTurn } from '../../platform/turn.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { WatchFrame } from '../call.ts'
+import { sharedLinesBytes } from '../limits.ts'
 import type { Representation } from './negotiate.ts'
 import { renderFrame } from './render.ts'
 import type { IncludeObject, Renderer } from './render.ts'
 
-type ObjectFrame = WatchFrame & { readonly kind: 'object' }
+interface Line {
+  readonly definition: ResourceDefinition
+  readonly frame: WatchFrame & { readonly kind: 'object' }
+  readonly bytes: Uint8Array
+}
 
 export class SharedFrames {
   readonly #renderer: Renderer
-  #last: { readonly definition: ResourceDefinition; readonly frame: ObjectFrame; readonly line: Uint8Array } | undefined
+  /** By revision: one change may look different to different watchers. */
+  readonly #lines = new Map<number, readonly Line[]>()
+  #sizeBytes = 0
 
   constructor(renderer: Renderer) {
     this.#renderer = renderer
@@ -19,10 +27,18 @@ export class SharedFrames {
   /** As renderFrame. */
   render(definition: ResourceDefinition, frame: WatchFrame, form: Representation, include: IncludeObject, columns: boolean): Uint8Array {
     if (frame.kind !== 'object' || form.as !== 'object') return renderFrame(this.#renderer, definition, frame, form, include, columns)
-    const last = this.#last
-    if (last?.definition === definition && last.frame.bytes === frame.bytes && last.frame.revision === frame.revision && last.frame.type === frame.type) return last.line
-    const line = renderFrame(this.#renderer, definition, frame, form, include, columns)
-    this.#last = { definition, frame, line }
-    return line
+    const known = this.#lines.get(frame.revision) ?? []
+    for (const line of known) if (line.definition === definition && line.frame.bytes === frame.bytes && line.frame.type === frame.type) return line.bytes
+    const bytes = renderFrame(this.#renderer, definition, frame, form, include, columns)
+    if (this.#sizeBytes >= sharedLinesBytes) return bytes
+    if (this.#lines.size === 0) atEndOfTurn(() => this.#forget())
+    this.#lines.set(frame.revision, [...known, { definition, frame, bytes }])
+    this.#sizeBytes += bytes.length
+    return bytes
+  }
+
+  #forget(): void {
+    this.#lines.clear()
+    this.#sizeBytes = 0
   }
 }

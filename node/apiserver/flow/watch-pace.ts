@@ -1,43 +1,63 @@
-// How often watches write to their clients. What a watch writes in one tick leaves as one packet, and a packet costs more than all else
-// that is done for an event. So if processors are short, a watch that has just written lets the next events gather.
-import { type Clock, delay } from '../../base/clock.ts'
-import { currentTick } from '../../platform/turn.ts'
-import type { Sink } from '../exchange.ts'
-import { watchGatherMs } from '../limits.ts'
+// When watches write to their clients: all that have something, one after the other, at the end of the turn. What a watch has by then leaves
+// as one packet, and a packet costs more than all else that is done for an event. So if processors are short, a watch that has just written
+// lets the next events gather, and the longer the more the last round of packets has cost.
+import type { Clock, Timer } from '../../base/clock.ts'
+import { atEndOfTurn } from '../../platform/turn.ts'
+import { watchGatherLeastMs, watchGatherMs, watchRestFactor } from '../limits.ts'
+
+/** A watch, as its pace sees it. */
+export interface Paced {
+  /** Until when it lets events gather, if processors are short. */
+  restsUntilMs: number
+  /** Writes what there is; answers whether that was something, and all. Never throws. */
+  write(): boolean
+}
 
 /** The pace of all watches over HTTP. */
 export class WatchPace {
   readonly #clock: Clock
   readonly #areProcessorsShort: () => boolean
-  /** One timer for all who wait. */
-  #gathering: Promise<void> | undefined
+  #due: Paced[] = []
+  #resting: Paced[] = []
+  /** One timer for all who rest. */
+  #rest: Timer | undefined
 
   constructor(clock: Clock, areProcessorsShort: () => boolean) {
     this.#clock = clock
     this.#areProcessorsShort = areProcessorsShort
   }
 
-  /** The sink of one watch, at this pace. Neither an event after a quiet moment waits, nor one that was waiting behind the last. */
-  paced(sink: Sink): Sink {
-    let lastMs = Number.NEGATIVE_INFINITY
-    let lastTick: number | undefined
-    return {
-      write: async (bytes) => {
-        const leftMs = lastMs + watchGatherMs - this.#clock.bootMs()
-        if (leftMs > 0 && this.#areProcessorsShort() && lastTick !== currentTick()) await this.#gather(leftMs)
-        const isOpen = await sink.write(bytes)
-        lastMs = this.#clock.bootMs()
-        lastTick = currentTick()
-        return isOpen
-      },
-      end: () => sink.end(),
-    }
+  /** The watch may have something to write. Neither an event after a quiet moment waits, nor a watch that has something to catch up on. */
+  wake(watch: Paced): void {
+    if (this.#due.push(watch) === 1) atEndOfTurn(this.#round)
   }
 
-  #gather(forMs: number): Promise<void> {
-    this.#gathering ??= delay(this.#clock, forMs).then(() => {
-      this.#gathering = undefined
+  readonly #round = (): void => {
+    const due = this.#due
+    this.#due = []
+    const nowMs = this.#clock.bootMs()
+    const isShort = this.#areProcessorsShort()
+    const ready: Paced[] = []
+    for (const watch of due) {
+      if (isShort && watch.restsUntilMs > nowMs) this.#letRest(watch, nowMs)
+      else ready.push(watch)
+    }
+    this.#write(ready)
+  }
+
+  #letRest(watch: Paced, nowMs: number): void {
+    this.#resting.push(watch)
+    this.#rest ??= this.#clock.after(watch.restsUntilMs - nowMs, () => {
+      this.#rest = undefined
+      this.#write(this.#resting.splice(0))
     })
-    return this.#gathering
+  }
+
+  #write(watches: readonly Paced[]): void {
+    const startMs = this.#clock.bootMs()
+    const written = watches.filter((watch) => watch.write())
+    const endMs = this.#clock.bootMs()
+    const restMs = Math.min(watchGatherMs, Math.max(watchGatherLeastMs, (endMs - startMs) * watchRestFactor))
+    for (const watch of written) watch.restsUntilMs = endMs + restMs
   }
 }

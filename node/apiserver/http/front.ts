@@ -11,7 +11,7 @@ import type { User } from '../../identity/users.ts'
 import type { Auditing } from '../audit/auditing.ts'
 import type { Auditor } from '../audit/auditor.ts'
 import type { Arrival, AuditTrail } from '../audit/trail.ts'
-import type { Answer, Body, Call, Staleness } from '../call.ts'
+import type { Answer, Body, Call, Staleness, WatchFrame } from '../call.ts'
 import { DashboardDesk, isDashboard } from '../dashboard/desk.ts'
 import { refuseProxied, sessionAuthorization } from '../dashboard/session.ts'
 import type { FlowControl } from '../flow/flow-control.ts'
@@ -42,6 +42,7 @@ import { pour } from './long-answer.ts'
 import { labelsOf, RequestMetrics } from './request-metrics.ts'
 import { TimeLimit } from './time-limit.ts'
 import { warningHeaders } from './warnings.ts'
+import { streamWatch } from './watch-stream.ts'
 
 export interface FrontDeps {
   readonly handler: Handler
@@ -261,13 +262,9 @@ export class Front {
         return answer.code
       }
       case 'watch': {
-        const sink = this.#deps.pace.paced(exchange.begin(200, { 'content-type': 'application/json', 'cache-control': 'no-cache, private' }))
-        let columns = true
-        for await (const frame of answer.frames) {
-          if (!await sink.write(this.#frames.render(answer.definition, frame, form, include, columns))) break
-          if (frame.kind === 'object') columns = false
-        }
-        sink.end()
+        const sink = exchange.begin(200, { 'content-type': 'application/json', 'cache-control': 'no-cache, private' })
+        const render = (frame: WatchFrame, isFirst: boolean): Uint8Array => this.#frames.render(answer.definition, frame, form, include, isFirst)
+        await streamWatch({ frames: answer.frames, sink, pace: this.#deps.pace, render })
         return 200
       }
     }

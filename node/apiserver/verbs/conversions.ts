@@ -4,7 +4,7 @@
 import type { JsonObject } from '../../objects/json.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { StoredValue } from '../../store/types.ts'
-import type { Answer, WatchFrame } from '../call.ts'
+import type { Answer } from '../call.ts'
 import { putObject } from './committing.ts'
 import { convertObjects } from '../conversion-webhook.ts'
 import { mostConvertedAtOnce } from '../limits.ts'
@@ -46,18 +46,11 @@ export async function putConverted(rest: Rest, key: string, definition: Resource
   return put
 }
 
+/** A watch converts for itself. */
 async function shown(rest: Rest, answer: Answer): Promise<Answer> {
   if (answer.kind === 'object') await ready(rest, answer.definition, [{ value: answer.bytes, revision: answer.revision }])
   if (answer.kind === 'list') await ready(rest, answer.definition, answer.items)
-  if (answer.kind !== 'watch') return answer
-  return { ...answer, frames: shownFrames(rest, answer.definition, answer.frames) }
-}
-
-async function* shownFrames(rest: Rest, definition: ResourceDefinition, frames: AsyncIterable<WatchFrame>): AsyncGenerator<WatchFrame> {
-  for await (const frame of frames) {
-    if (frame.kind === 'object') await ready(rest, definition, [{ value: frame.bytes, revision: frame.revision }])
-    yield frame
-  }
+  return answer
 }
 
 async function convertAll(rest: Rest, definition: ResourceDefinition, values: readonly Stored[]): Promise<void> {

@@ -2,14 +2,15 @@
 // A selector turns an object that begins to match into ADDED and one that ceases to into DELETED. A watcher that falls
 // behind, or asks for what history has forgotten, is told so by an ERROR event and never fed silence.
 // Source: Kubernetes API concepts, "Efficient detection of changes" and "Watch bookmarks"; KEP-3157 (initial events).
+import type { Timer } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ApiError } from '../../client/errors.ts'
 import { exactValue } from '../../objects/selector.ts'
 import type { FieldRequirement } from '../../objects/selector.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import { behind, expired as storeExpired } from '../../store/errors.ts'
-import type { StateWatch, StoredValue, StoreEvent } from '../../store/types.ts'
-import type { Answer, Call, WatchFrame } from '../call.ts'
+import type { StateWatch, StoredValue, StoreEvent, WatchBatch } from '../../store/types.ts'
+import type { Answer, Call, WatchFrame, WatchFrames } from '../call.ts'
 import { definitionKey } from '../kinds.ts'
 import { ready } from './conversions.ts'
 import { watchLifeMs } from '../limits.ts'
@@ -18,7 +19,7 @@ import type { ListOptions } from './list-options.ts'
 import { type Place, placeToRead, placeToWatch } from './narrowing.ts'
 import type { Rest } from '../rest.ts'
 import { badRequest, expired, internalError } from '../status.ts'
-import { type Bookmarks, Wakes } from './wakes.ts'
+import { type Bookmarks, startWakes } from './wakes.ts'
 
 /** Starts a watch. Mistakes in the options are thrown; what goes wrong later comes as an ERROR frame. */
 export function watchObjects(deps: Rest, call: Call, definition: ResourceDefinition, namespace: string, name = ''): Answer {
@@ -26,8 +27,7 @@ export function watchObjects(deps: Rest, call: Call, definition: ResourceDefinit
   query.set('watch', 'true')
   const asked = readListOptions(query, definition)
   const options = name === '' ? asked : { ...asked, selection: { ...asked.selection, fields: fieldsOf(asked, name) } }
-  const watcher = new Watcher(deps, definition, options, namespace, bookmarksOf(call, options))
-  return { kind: 'watch', definition, frames: watcher.frames(call.signal()) }
+  return { kind: 'watch', definition, frames: new Watcher(deps, call, definition, options, namespace) }
 }
 
 /** The fields that a watch of one object selects by. Rights were asked for under its name, so its selector may name no other. */
@@ -43,59 +43,175 @@ function bookmarksOf(call: Call, { bookmarks }: ListOptions): Bookmarks {
   return call.isInProcess === true ? 'last' : 'regular'
 }
 
-class Watcher {
+/** One watch. What it has to wait for are steps: its start, and webhooks that convert. All else is there when it is asked for. */
+class Watcher implements WatchFrames {
   readonly #deps: Rest
   readonly #definition: ResourceDefinition
   readonly #options: ListOptions
   readonly #toRead: Place
   readonly #toWatch: Place
   readonly #bookmarks: Bookmarks
+  readonly #signal: AbortSignal
   readonly #matches: (stored: StoredValue) => boolean
-  /** Selectors are held against objects as they are shown, which a webhook may have to say. */
-  readonly #converts: boolean
+  #state: 'new' | 'inStep' | 'open' | 'closed' = 'new'
+  /** The last frame, if something went wrong. */
+  #failure: WatchFrame | undefined
+  #initial: Iterator<WatchFrame, undefined> | undefined
+  #watch: StateWatch | undefined
+  #definitions: StateWatch | undefined
+  #wakes: Timer | undefined
+  /** The transaction that is being told, and how many of its events were. */
+  #batch: WatchBatch | undefined
+  #told = 0
+  #reached = 0
+  #due: 'bookmark' | 'end' | undefined
+  #wake: (() => void) | undefined
 
-  constructor(deps: Rest, definition: ResourceDefinition, options: ListOptions, namespace: string, bookmarks: Bookmarks) {
+  constructor(deps: Rest, call: Call, definition: ResourceDefinition, options: ListOptions, namespace: string) {
     this.#deps = deps
     this.#definition = definition
     this.#options = options
     this.#toRead = placeToRead(deps.storage, definition, namespace, options.selection)
     this.#toWatch = placeToWatch(deps.storage, definition, namespace, options.selection)
-    this.#bookmarks = bookmarks
+    this.#bookmarks = bookmarksOf(call, options)
+    this.#signal = call.signal()
     this.#matches = storedSelector(options.selection, definition, deps.storage)
-    this.#converts = !selectsAll(options.selection) && definition.storedAs?.conversion !== undefined
   }
 
-  /** One generator for all changes: each further one would add promises to every frame of every watch. */
-  async *frames(signal: AbortSignal): AsyncGenerator<WatchFrame> {
-    let wakes: Wakes | undefined
-    let definitions: StateWatch | undefined
+  async *[Symbol.asyncIterator](): AsyncGenerator<WatchFrame> {
     try {
-      await this.#begin(signal)
-      let reached = this.#startRevision()
-      if (this.#givesInitial()) yield* this.#initial(reached)
-      const watch = this.#deps.storage.store.watch(this.#toWatch.prefix, reached, this.#toWatch.only)
-      wakes = new Wakes(this.#deps.clock, watch, { lifeMs: this.#lifeMs(), bookmarks: this.#bookmarks, signal })
-      definitions = this.#untilUnserved(wakes.end)
-      for (let wake = await wakes.next(); wake !== 'end'; wake = await wakes.next()) {
-        if (wake === 'bookmark') {
-          reached = Math.max(reached, watch.idleAt() ?? reached)
-          yield { kind: 'bookmark', revision: reached, initialEnd: false }
-          continue
-        }
-        for (const event of wake.events) {
-          if (this.#converts) await ready(this.#deps, this.#definition, [...event.previous === undefined ? [] : [event.previous], ...event.kind === 'put' ? [event.value] : []])
-          const frame = this.#frame(event)
-          if (frame !== undefined) yield frame
-        }
-        reached = Math.max(reached, wake.revision)
+      for (let frame = this.take(); frame !== 'end'; frame = this.take()) {
+        if (frame === undefined) await new Promise<void>((resolve) => this.whenMore(resolve))
+        else yield frame
       }
-    } catch (error) {
-      wakes?.end()
-      if (!signal.aborted) yield { kind: 'error', status: this.#explain(error).status }
     } finally {
-      wakes?.end()
-      definitions?.close()
+      this.close()
     }
+  }
+
+  take(): WatchFrame | 'end' | undefined {
+    if (this.#state === 'new') this.#step(this.#start())
+    try {
+      const frame = this.#state === 'open' ? this.#next() : undefined
+      if (frame !== undefined) return frame
+    } catch (error) {
+      this.#fail(error)
+    }
+    if (this.#state !== 'closed') return undefined
+    const failure = this.#failure
+    this.#failure = undefined
+    return failure ?? 'end'
+  }
+
+  whenMore(wake: () => void): void {
+    this.#wake = wake
+    if (this.#state === 'open') this.#watch?.whenMore(this.#tell)
+  }
+
+  /** Also called by the signal: a client that is gone may never ask for its next event. */
+  readonly close = (): void => {
+    this.#state = 'closed'
+    this.#signal.removeEventListener('abort', this.close)
+    this.#wakes?.cancel()
+    this.#watch?.close()
+    this.#definitions?.close()
+    this.#tell()
+  }
+
+  readonly #tell = (): void => {
+    const wake = this.#wake
+    this.#wake = undefined
+    wake?.()
+  }
+
+  #ring(due: 'bookmark' | 'end'): void {
+    if (this.#due !== 'end') this.#due = due
+    // A client that takes nothing in must not keep a queue.
+    if (due === 'end') this.#watch?.close()
+    this.#tell()
+  }
+
+  #fail(error: unknown): void {
+    if (this.#state !== 'closed' && !this.#signal.aborted) this.#failure = { kind: 'error', status: this.#explain(error).status }
+    this.close()
+  }
+
+  /** No frame comes until the work is done. */
+  #step(work: Promise<void> | undefined): void {
+    if (work === undefined || this.#state === 'closed') return
+    this.#state = 'inStep'
+    work.then(() => {
+      if (this.#state === 'inStep') this.#state = 'open'
+      this.#tell()
+    }, (error: unknown) => this.#fail(error))
+  }
+
+  async #start(): Promise<void> {
+    this.#signal.addEventListener('abort', this.close)
+    await this.#begin(this.#signal)
+    this.#signal.throwIfAborted()
+    this.#reached = this.#startRevision()
+    if (!this.#givesInitial()) return
+    // The range is read before anything is awaited, so it shows that revision; what changes while a slow client takes it in
+    // comes from history, when the watch is opened there.
+    const { items } = this.#deps.storage.store.range(this.#toRead.prefix, { only: this.#toRead.only })
+    this.#initial = this.#initialFrames(items)
+    await ready(this.#deps, this.#definition, items)
+  }
+
+  #next(): WatchFrame | undefined {
+    const initial = this.#initial?.next().value
+    if (initial !== undefined) return initial
+    this.#initial = undefined
+    const watch = this.#watch ??= this.#open()
+    while (this.#state === 'open') {
+      const frame = this.#nextOfBatch()
+      if (frame !== undefined) return frame
+      if (this.#due !== undefined) return this.#dueFrame(watch)
+      this.#batch = watch.take()
+      if (this.#batch === undefined) break
+      this.#told = 0
+      if (this.#definition.storedAs?.conversion !== undefined) this.#step(this.#converted(this.#batch))
+    }
+    return undefined
+  }
+
+  #open(): StateWatch {
+    const { clock, storage } = this.#deps
+    const watch = storage.store.watch(this.#toWatch.prefix, this.#reached, this.#toWatch.only)
+    const end = (): void => this.#ring('end')
+    this.#wakes = startWakes(clock, { lifeMs: this.#lifeMs(), bookmarks: this.#bookmarks, bookmark: () => this.#ring('bookmark'), end })
+    this.#definitions = this.#untilUnserved(end)
+    return watch
+  }
+
+  #nextOfBatch(): WatchFrame | undefined {
+    const batch = this.#batch
+    if (batch === undefined) return undefined
+    for (let event = batch.events[this.#told++]; event !== undefined; event = batch.events[this.#told++]) {
+      const frame = this.#frame(event)
+      if (frame !== undefined) return frame
+    }
+    this.#reached = Math.max(this.#reached, batch.revision)
+    this.#batch = undefined
+    return undefined
+  }
+
+  #dueFrame(watch: StateWatch): WatchFrame | undefined {
+    if (this.#due === 'end') return void this.close()
+    this.#due = undefined
+    this.#reached = Math.max(this.#reached, watch.idleAt() ?? 0)
+    return { kind: 'bookmark', revision: this.#reached, initialEnd: false }
+  }
+
+  /** Objects are sent as a webhook shows them, and selectors are held against what they were before as well. */
+  #converted({ events }: WatchBatch): Promise<void> | undefined {
+    const hasSelector = !selectsAll(this.#options.selection)
+    const needed = events.flatMap((event) => {
+      if (event.kind === 'delete') return [event.previous]
+      return hasSelector && event.previous !== undefined ? [event.previous, event.value] : [event.value]
+    })
+    return ready(this.#deps, this.#definition, needed)
   }
 
   /** Waits until the watch can start. */
@@ -121,18 +237,10 @@ class Watcher {
     return resourceVersion === undefined || resourceVersion === 0
   }
 
-  async *#initial(revision: number): AsyncGenerator<WatchFrame> {
-    const { storage } = this.#deps
-    // The range is read before anything is awaited, so it shows `revision`; what changes while a slow client takes it in
-    // comes from history, when the watch is opened at that revision.
-    const { items } = storage.store.range(this.#toRead.prefix, { only: this.#toRead.only })
-    if (this.#converts) await ready(this.#deps, this.#definition, items)
-    for (const stored of items) {
-      if (!this.#matches(stored)) continue
-      yield { kind: 'object', type: 'ADDED', bytes: stored.value, revision: stored.revision }
-    }
+  *#initialFrames(items: readonly StoredValue[]): Generator<WatchFrame, undefined> {
+    for (const stored of items) if (this.#matches(stored)) yield { kind: 'object', type: 'ADDED', bytes: stored.value, revision: stored.revision }
     const isEndMarked = this.#options.sendInitialEvents === true ? this.#options.bookmarks : this.#bookmarks === 'regular'
-    if (isEndMarked) yield { kind: 'bookmark', revision, initialEnd: true }
+    if (isEndMarked) yield { kind: 'bookmark', revision: this.#reached, initialEnd: true }
   }
 
   /** A watch of a custom resource ends with its definition, so that its client learns that there is nothing more to come. */

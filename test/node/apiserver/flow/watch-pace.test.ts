@@ -1,32 +1,54 @@
 // A watch rests after it has written only if processors are short, and never while it has something to catch up on.
-import { deepEqual, equal } from 'node:assert/strict'
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import type { WatchFrame, WatchFrames } from '../../../../node/apiserver/call.ts'
 import { WatchPace } from '../../../../node/apiserver/flow/watch-pace.ts'
-import { watchGatherMs } from '../../../../node/apiserver/limits.ts'
+import { streamWatch } from '../../../../node/apiserver/http/watch-stream.ts'
+import { answerPieceBytes, watchGatherLeastMs, watchGatherMs, watchRestFactor } from '../../../../node/apiserver/limits.ts'
 import { endOfTurn } from '../../../../node/platform/turn.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 async function turns() {
-  for (let turn = 0; turn < 3; turn++) await endOfTurn()
+  for (let turn = 0; turn < 5; turn++) await endOfTurn()
 }
 
-function world(isShort: boolean, taken: () => Promise<boolean> = () => Promise.resolve(true)) {
+interface Options {
+  readonly isShort: boolean
+  readonly lineBytes?: number
+  readonly packetMs?: number
+  readonly room?: () => Promise<boolean>
+}
+
+function world({ isShort, lineBytes = 1, packetMs = 0, room }: Options) {
   const clock = new ManualClock()
-  const written: number[] = []
-  const sink = new WatchPace(clock, () => isShort).paced({
-    write: (bytes) => {
-      written.push(...bytes)
-      return taken()
-    },
-    end: () => undefined,
-  })
+  const packets: (number | undefined)[][] = []
+  const waiting: WatchFrame[] = []
+  let wake: (() => void) | undefined
+  let isClosed = false
+  const frames: WatchFrames = {
+    take: () => waiting.shift(),
+    whenMore: (given) => { wake = given },
+    close: () => { isClosed = true },
+    [Symbol.asyncIterator]: () => { throw new Error('a stream makes no promises') },
+  }
+  const send = (lines: readonly Uint8Array[]): Promise<boolean> | undefined => {
+    packets.push(lines.map((line) => line[0]))
+    if (packetMs > 0) clock.advance(packetMs)
+    return room?.()
+  }
+  const render = (frame: WatchFrame): Uint8Array => new Uint8Array(lineBytes).fill(frame.kind === 'bookmark' ? frame.revision : 0)
+  const sink = { send, write: () => Promise.resolve(false), end: () => undefined }
   return {
-    clock, written, sink,
+    packets,
+    isClosed: () => isClosed,
+    ended: streamWatch({ frames, sink, render, pace: new WatchPace(clock, () => isShort) }),
     /** Events that are there together, after so long. */
     async happen(afterMs: number, ...events: number[]) {
       clock.advance(afterMs)
-      void (async () => {
-        for (const event of events) await sink.write(Uint8Array.of(event))
-      })()
+      for (const revision of events) {
+        waiting.push({ kind: 'bookmark', revision, initialEnd: false })
+        wake?.()
+        wake = undefined
+      }
       await turns()
     },
   }
@@ -34,40 +56,38 @@ function world(isShort: boolean, taken: () => Promise<boolean> = () => Promise.r
 
 describe('apiserver / watch pace', () => {
   it('keeps no event waiting if there is a processor to spare', async () => {
-    const one = world(false)
+    const one = world({ isShort: false })
     for (const event of [1, 2, 3]) await one.happen(1, event)
-    deepEqual(one.written, [1, 2, 3])
+    deepEqual(one.packets, [[1], [2], [3]])
   })
 
-  it('lets events gather after a write if processors are short, and writes at once after a quiet moment', async () => {
-    const one = world(true)
-    await one.happen(0, 1, 2)
-    await one.happen(5, 3, 4)
-    await one.happen(watchGatherMs - 6)
-    deepEqual(one.written, [1, 2])
-    await one.happen(1)
-    deepEqual(one.written, [1, 2, 3, 4])
-    await one.happen(watchGatherMs, 5)
-    deepEqual(one.written, [1, 2, 3, 4, 5])
-  })
+  for (const [packetMs, restMs] of [[0, watchGatherLeastMs], [4, 4 * watchRestFactor], [20, watchGatherMs]] as const) {
+    it(`lets events gather for ${restMs} ms after a write of ${packetMs} ms if processors are short, and writes at once after a quiet moment`, async () => {
+      const one = world({ isShort: true, packetMs })
+      await one.happen(0, 1, 2)
+      await one.happen(1, 3)
+      await one.happen(restMs - 2, 4)
+      deepEqual(one.packets, [[1, 2]])
+      await one.happen(1)
+      await one.happen(2 * watchGatherMs, 5)
+      deepEqual(one.packets, [[1, 2], [3, 4], [5]])
+    })
+  }
 
-  it('sends no second packet for an event that comes later in the same turn', async () => {
-    const one = world(true)
-    for (const event of [1, 2]) setImmediate(() => void one.sink.write(Uint8Array.of(event)))
-    await turns()
-    deepEqual(one.written, [1])
-    await one.happen(watchGatherMs)
-    deepEqual(one.written, [1, 2])
-  })
-
-  it('goes on as soon as a slow client has taken the last event', async () => {
-    const one = world(true, () => endOfTurn().then(() => true))
+  it('sends a backlog piece by piece, each as soon as the client has taken the last', async () => {
+    let taken = Promise.withResolvers<boolean>()
+    const one = world({ isShort: true, lineBytes: answerPieceBytes / 2, room: () => (taken = Promise.withResolvers<boolean>()).promise })
     await one.happen(0, 1, 2, 3)
+    deepEqual(one.packets, [[1, 2]])
+    taken.resolve(true)
     await turns()
-    deepEqual(one.written, [1, 2, 3])
+    deepEqual(one.packets, [[1, 2], [3]])
   })
 
-  it('says that the client is gone', async () => {
-    equal(await world(true, () => Promise.resolve(false)).sink.write(Uint8Array.of(1)), false)
+  it('ends when the client is gone, or a write fails', async () => {
+    const gone = world({ isShort: false, room: () => Promise.resolve(false) })
+    const broken = world({ isShort: false, room: () => { throw new Error('broken') } })
+    await Promise.all([gone.ended, rejects(broken.ended, /broken/), gone.happen(0, 1), broken.happen(0, 1)])
+    equal(gone.isClosed() && broken.isClosed(), true)
   })
 })
