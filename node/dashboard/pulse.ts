@@ -8,6 +8,8 @@ import type { PeersView } from './objects.ts'
 const beatMs = 4_000
 /** No answer within this time is silence. */
 const patienceMs = 3_000
+/** So many other dashboards are offered. */
+const othersMost = 8
 
 /** Machines that hold the state are trusted with a session; guests and witnesses, which say themselves where they are, are not. */
 const trusted = new Set(['leader', 'voter', 'learner', 'mirror'])
@@ -23,7 +25,7 @@ export function useSilence(): readonly string[] | undefined {
     let isSilent = false
     // Asked for while there is an answer. Who may not see the peers does without.
     let others: readonly string[] = []
-    read<PeersView>('/shoal/peers').then((view) => { others = othersOf(view) }, () => undefined)
+    read<PeersView>('/shoal/peers').then((view) => { others = othersOf(view).slice(0, othersMost) }, () => undefined)
     const beat = async (): Promise<void> => {
       const wasSilent = isSilent
       isSilent = await read('/dashboard/session', AbortSignal.timeout(patienceMs)).then(() => false, (error: unknown) => !(error instanceof Refused))

@@ -117,14 +117,16 @@ export interface Present {
   readonly autoscalers: readonly Autoscaler[]
 }
 
+type PodsByName = ReadonlyMap<string, Pod>
+
 /**
  * When a trouble ended that no event tells the end of: a Pod became Ready, an autoscaler got its measures, or the Pod went, of which only
  * its last event is known. Undefined when it lasts, or for other kinds.
  */
-function endNow({ kind, namespace, name, beginMs }: Episode, lastMs: number, { pods, autoscalers }: Present): { readonly endMs: number; readonly healedBy: string } | undefined {
-  const isIt = ({ metadata }: Pod | Autoscaler): boolean => metadata.name === name && (metadata.namespace ?? '') === namespace
+function endNow({ kind, namespace, name, beginMs }: Episode, lastMs: number, pods: PodsByName, autoscalers: readonly Autoscaler[]): { readonly endMs: number; readonly healedBy: string } | undefined {
+  const isIt = ({ metadata }: Autoscaler): boolean => metadata.name === name && (metadata.namespace ?? '') === namespace
   if (kind !== 'Pod' && kind !== 'HorizontalPodAutoscaler') return undefined
-  const pod = kind === 'Pod' ? pods.find(isIt) : undefined
+  const pod = kind === 'Pod' ? pods.get(`${namespace}/${name}`) : undefined
   if (pod?.status?.phase === 'Succeeded') return { endMs: lastMs, healedBy: 'Completed' }
   const found = pod ?? (kind === 'Pod' ? undefined : autoscalers.find(isIt))
   if (found === undefined) return { endMs: lastMs, healedBy: 'Deleted' }
@@ -149,8 +151,7 @@ function toldByPod(episode: Episode, { metadata, status }: Pod): Episode | undef
 }
 
 /** The same with the newest trouble of each Pod as the Pod tells it. `all` has the newest first. */
-function withPods(all: readonly Episode[], pods: readonly Pod[]): readonly Episode[] {
-  const byName = new Map(pods.map((pod) => [`${pod.metadata.namespace ?? ''}/${pod.metadata.name}`, pod]))
+function withPods(all: readonly Episode[], byName: PodsByName): readonly Episode[] {
   const told = new Set<string>()
   return all.flatMap((episode) => {
     const name = `${episode.namespace}/${episode.name}`
@@ -182,7 +183,8 @@ export function episodes(events: readonly KubeEvent[], present?: Present): reado
       open.delete(key)
     }
   }
-  const lasting = [...open].map(([key, episode]) => ({ ...episode, ...(present === undefined ? undefined : endNow(episode, lastMs.get(key) ?? episode.beginMs, present)) }))
+  const pods = new Map(present?.pods.map((pod) => [`${pod.metadata.namespace ?? ''}/${pod.metadata.name}`, pod]))
+  const lasting = [...open].map(([key, episode]) => ({ ...episode, ...(present === undefined ? undefined : endNow(episode, lastMs.get(key) ?? episode.beginMs, pods, present.autoscalers)) }))
   const all = [...done, ...lasting].sort((a, b) => b.beginMs - a.beginMs)
-  return present === undefined ? all : withPods(all, present.pods)
+  return present === undefined ? all : withPods(all, pods)
 }

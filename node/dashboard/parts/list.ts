@@ -86,7 +86,7 @@ export function List<T>({ filter, place, title, rows, columns, itemOf, layout, w
   })), [rows, text, columns])
   const shown = useMemo(() => ordered(state === '' || toneOf === undefined ? named : named.filter((row) => toneOf(row) === state), columns, order), [named, state, order, columns])
   const counts = new Map<Tone, number>()
-  if (toneOf !== undefined) for (const row of named) counts.set(toneOf(row), (counts.get(toneOf(row)) ?? 0) + 1)
+  if (toneOf !== undefined) for (const tone of named.map(toneOf)) counts.set(tone, (counts.get(tone) ?? 0) + 1)
   const keyOf = (row: T): string => itemOf(row).metadata.uid
   const taken = chosen.size === 0 ? [] : rows.filter((row) => chosen.has(keyOf(row)))
   return h('div', { class: 'page full' },

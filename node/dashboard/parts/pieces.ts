@@ -30,13 +30,16 @@ export function absence(collection: Collection<Item>, what: string): JSX.Element
   return undefined
 }
 
-/** The time, again every second, so that ages move. */
-export function useNow(): number {
+const objectsPerSecond = 6_000
+
+/** The time, again every second, so that ages move. A page that judges many `objects` anew each time gets it more seldom. */
+export function useNow(objects = 0): number {
+  const seconds = Math.ceil((objects + 1) / objectsPerSecond)
   const [now, tick] = useReducer(() => Date.now(), Date.now())
   useEffect(() => {
-    const timer = setInterval(() => tick(undefined), 1000)
+    const timer = setInterval(() => tick(undefined), seconds * 1000)
     return () => clearInterval(timer)
-  }, [])
+  }, [seconds])
   return now
 }
 

@@ -21,8 +21,8 @@ function aboutOf({ involvedObject: { kind = '', name = '', namespace = '' } }: K
 }
 
 export function Events({ filter }: { readonly filter: string }): JSX.Element {
-  const now = useNow()
   const events = useCollection<KubeEvent>(pathOf(kinds.events, namespaceNow()))
+  const now = useNow(events.items.length)
   const rows = useMemo(() => [...events.items].sort((a, b) => eventMs(b) - eventMs(a)), [events.items])
   const columns = useMemo((): readonly Column<KubeEvent>[] => [
     { title: 'About', lead: true, cell: aboutOf, sort: ({ involvedObject }) => involvedObject.name ?? '' },

@@ -54,9 +54,9 @@ function useCell(used: number | undefined, limit: number | undefined, text: (amo
 const measuredMachines = 100
 
 export function Pods({ filter }: PlaceProps): JSX.Element {
-  const now = useNow()
   const namespace = namespaceNow()
   const pods = useCollection<Pod>(pathOf(kinds.pods, namespace))
+  const now = useNow(pods.items.length)
   const machines = useMemo(() => new Set(pods.items.map(({ spec }) => spec?.nodeName)).size, [pods.items])
   const usage = useUsage('pods', namespace, pods.loaded && machines <= measuredMachines ? '' : null)
   const troubles = useTroubles('pods', namespace)

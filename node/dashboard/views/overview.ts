@@ -51,10 +51,10 @@ function OtherTroubles({ namespace, ofPods }: { readonly namespace: string; read
 }
 
 export function Overview(): JSX.Element {
-  const now = useNow()
   const namespace = namespaceNow()
   const nodes = useCollection<Node>(pathOf(kinds.nodes))
   const pods = useCollection<Pod>(pathOf(kinds.pods, namespace))
+  const now = useNow(pods.items.length)
   const deployments = useCollection<Workload>(pathOf(kinds.deployments, namespace))
   const events = useCollection<KubeEvent>(`${pathOf(kinds.events, namespace)}?fieldSelector=type%3DWarning`)
   const troubles = useTroubles('pods', namespace)
