@@ -1,4 +1,4 @@
-// Who holds the state, step by step.
+// The plan of who holds the state: each rule by a case, and that its steps come to an end.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import fc from 'fast-check'
 import { type Candidate, type HoldersView, planHolders } from '../../../../node/peer/holders/plan.ts'
