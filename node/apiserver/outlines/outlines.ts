@@ -45,12 +45,13 @@ const endpointOutline = ({ addresses, conditions, hints, hostname, nodeName, tar
   ({ addresses, conditions, hints, hostname, nodeName, targetRef: targetRef?.uid === undefined ? undefined : { uid: targetRef.uid } })
 
 function nodeOutline(node: Node): Node {
-  const { apiVersion, kind, metadata, spec, status } = node
+  const { metadata, spec, status } = node
   // Images are only asked of those who hold the state.
   const images = holdsState(metadata.labels) ? status?.images?.map(({ names }) => ({ names })) : undefined
   return {
-    apiVersion, kind, spec,
+    // Stored objects begin with their metadata, and answers rely on that.
     metadata: metadataOutline({ ...metadata, annotations: withoutFolderSizes(node) }),
+    spec,
     status: {
       addresses: status?.addresses,
       daemonEndpoints: status?.daemonEndpoints,

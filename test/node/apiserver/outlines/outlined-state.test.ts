@@ -3,6 +3,7 @@ import { deepEqual, equal, ok } from 'node:assert/strict'
 import { type Client, createClient } from '../../../../node/client/client.ts'
 import { withOutlines } from '../../../../node/client/remote/outlines.ts'
 import { endpointSlices, nodes, services } from '../../../../node/client/resource-types.ts'
+import type { ApiObject } from '../../../../node/client/types.ts'
 import type { Node } from '../../../../node/objects/generated/core-v1.ts'
 import { followerLabel } from '../../../../node/objects/guest-nodes.ts'
 import { folderReportAnnotation, folderReportOf, folderReportText } from '../../../../node/objects/volumes/deleted.ts'
@@ -29,7 +30,7 @@ describe('apiserver / outlines', () => {
     machine = createClient(withOutlines(api.server.transport({ name: 'system:node:self', groups: ['system:nodes', 'system:authenticated'] })))
     for (const name of ['self', 'follower', 'holder']) {
       const labels = name === 'holder' ? {} : { [followerLabel]: 'true' }
-      await admin.resource(nodes).create({ metadata: { name, labels, annotations: { [folderReportAnnotation]: report(1) } }, status: statusAt(0) })
+      await admin.resource(nodes).create({ metadata: { name, labels, annotations: { [folderReportAnnotation]: report(1) } }, spec: { providerID: name }, status: statusAt(0) })
     }
   })
 
@@ -71,6 +72,15 @@ describe('apiserver / outlines', () => {
     deepEqual([seenSlice?.ports, seenSlice?.metadata.labels], [slice.ports, slice.metadata.labels])
     deepEqual(seenSlice?.endpoints, [{ ...endpoint, targetRef: { uid: 'u' } }])
     equal(seenSlice?.metadata.resourceVersion, slice.metadata.resourceVersion)
+  })
+
+  it('each kind is listed over HTTP, where answers are made of the bytes', async () => {
+    for (const path of ['/api/v1/nodes', '/api/v1/services', '/apis/discovery.k8s.io/v1/endpointslices']) {
+      const { status, text } = await api.http('GET', `${path}?shoalOutlines=true`)
+      equal(status, 200, text)
+      const { items }: { readonly items: readonly ApiObject[] } = JSON.parse(text)
+      ok(items.length > 0 && items.every(({ metadata }) => metadata.resourceVersion !== undefined && metadata.managedFields === undefined))
+    }
   })
 
   it('a write that names the parameter loses nothing of its object', async () => {
