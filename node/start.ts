@@ -2,7 +2,9 @@
 // to the other; everything else starts from there. main.ts runs it.
 import { fileURLToPath } from 'node:url'
 import { processEnvironment } from './config/read.ts'
+import { keepTickShape } from './platform/tuning/ticks.ts'
 
+keepTickShape()
 const environment = processEnvironment()
 
 // Whoever reads our output may stop reading: `shoal status | head` is no failure.
