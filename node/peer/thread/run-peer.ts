@@ -9,6 +9,7 @@ import { endWithWords } from '../../platform/last-words.ts'
 import { keepShells } from '../../platform/processes.ts'
 import { mainThreadWait, ownThreadWait } from '../../platform/processor-wait.ts'
 import { settle } from '../../platform/tuning/settling.ts'
+import { keepTickShape } from '../../platform/tuning/ticks.ts'
 import { atEndOfTurn } from '../../platform/turn.ts'
 import { openLog } from '../../store/log/open-log.ts'
 import { Core } from './core.ts'
@@ -48,6 +49,7 @@ async function run(options: CoreOptions, logWriter: Worker): Promise<void> {
 
 /** Waits for the options. `logWriter` is a thread for the log. */
 export function runPeer(logWriter: Worker): void {
+  keepTickShape()
   // No message may come between the options and the core's own listener, so the core is made within this one.
   port.once('message', (options: CoreOptions) => void run(options, logWriter))
 }
