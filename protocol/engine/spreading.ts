@@ -351,7 +351,7 @@ export class Spreading {
 
   /** The tree brings everything anyway. Only the one entry that a peer waits for goes ahead of it, so that a lone writer does not wait. */
   #entriesBesideTree(peer: PeerId, applied: LogIndex | undefined, index: LogIndex): readonly Entry[] {
-    this.#known.set(peer, Math.max(this.#known.get(peer) ?? 0, applied ?? index))
+    this.#known.set(peer, Math.max(this.#known.get(peer) ?? 0, index))
     return applied === undefined ? this.#deps.raft.committedEntries(index, index, 1, limits.maxAnswerBytes) : []
   }
 

@@ -19,7 +19,7 @@ import { quantile } from '../bench/load.ts'
 const second: SimUs = 1_000_000
 const roundTripUs: SimUs = 20_000
 const lookUs: SimUs = 250_000
-const patienceUs: SimUs = 60 * second
+const patienceUs: SimUs = 30 * second
 const changesPerSecond = 100
 const valueBytes = 200
 const keyPrefix = '/registry/core/configmaps/default/change-'
@@ -47,7 +47,7 @@ export interface BusyTraffic {
 }
 
 export interface Recovery {
-  /** Until one leads, all that run have a lease and the newest write, and each knows who is there. NaN if that does not happen. */
+  /** Until one leads, all that run have a lease and the newest write, and each knows who is there. */
   readonly wholeSeconds: number
   readonly elections: number
   /** Acknowledged writes that a holder lacks. */
@@ -100,7 +100,7 @@ export class SizeTrial {
     if (!this.#cluster.build()) throw new Error('the cluster was not built')
     watchLeases(this.#cluster)
     const haveFiveVotes = (): boolean => this.#cluster.leader()?.engine.status().configuration.voters.length === 5
-    if (!this.#runUntil(() => haveFiveVotes() && this.#whatIsMissing(0) === undefined)) throw new Error(`the cluster is not whole: ${this.#whatIsMissing(0)}`)
+    this.#runUntilNothing(() => (haveFiveVotes() ? this.#whatIsMissing(0) : 'fewer than five vote'))
   }
 
   idle(seconds: number): IdleTraffic {
@@ -178,7 +178,7 @@ export class SizeTrial {
     })
     // A lease that was not renewed may end after all else is whole.
     const endUs = this.#cluster.world.nowUs + 2 * second
-    this.#runUntil(() => this.#cluster.world.nowUs >= endUs)
+    this.#runUntilNothing(() => (this.#cluster.world.nowUs < endUs ? 'time is left' : undefined))
     return { ...recovery, lapses: this.#lapsed.size }
   }
 
@@ -191,8 +191,8 @@ export class SizeTrial {
     fault()
     const sinceUs = world.nowUs
     const acknowledgedBefore = this.#acknowledged.length
-    const isWhole = this.#runUntil(() => this.#acknowledged.length > acknowledgedBefore && this.#whatIsMissing(lastBefore + 1) === undefined)
-    const wholeSeconds = isWhole ? (world.nowUs - sinceUs) / second : Number.NaN
+    this.#runUntilNothing(() => (this.#acknowledged.length > acknowledgedBefore ? this.#whatIsMissing(lastBefore + 1) : 'no write is acknowledged'))
+    const wholeSeconds = (world.nowUs - sinceUs) / second
     stop()
     this.#run(2 * second)
     const isLost = (key: string): boolean => this.#cluster.running().some(({ machine }) => machine.keys.get(key) === undefined)
@@ -263,15 +263,15 @@ export class SizeTrial {
     world.run(world.nowUs + forUs)
   }
 
-  /** False if it takes too long. */
-  #runUntil(isDone: () => boolean): boolean {
+  /** Throws what is missing if it takes too long. */
+  #runUntilNothing(missing: () => string | undefined): void {
     for (let waitedUs = 0; waitedUs < patienceUs; waitedUs += lookUs) {
       this.#run(lookUs)
       for (const machine of this.#machines) {
         if (machine.running && machine.engine.status().leaseUntilMs <= machine.clock.bootMs()) this.#lapsed.add(machine.id)
       }
-      if (isDone()) return true
+      if (missing() === undefined) return
     }
-    return false
+    throw new Error(`${this.#machines.length} machines are not whole after ${patienceUs / second} s: ${missing()}`)
   }
 }
