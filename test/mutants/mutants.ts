@@ -1,6 +1,7 @@
 // Wrong variants of the protocol, each a classic mistake made in one place of the source. They are what shows that the
 // simulator has teeth: each must be caught. A variant is a replacement of text that must be there exactly once, so that a
 // change of the protocol that moves the place fails loudly. Where each is looked for first is said beside it.
+import { attachmentMutants } from './attachment-mutants.ts'
 import { guestMutants } from './guest-mutants.ts'
 import { largeMutants } from './large-mutants.ts'
 import { lateMutants } from './late-mutants.ts'
@@ -465,4 +466,4 @@ const loopMutants: readonly Mutant[] = [
 ]
 
 /** Every wrong variant. */
-export const mutants: readonly Mutant[] = [...loopMutants, ...elections, ...log, ...answers, ...standbys, ...changes, ...readMutants, ...stateMutants, ...clusterMutants, ...memoryMutants, ...leaseMutants, ...lateMutants, ...timeMutants, ...watchMutants, ...liarMutants, ...guestMutants, ...largeMutants]
+export const mutants: readonly Mutant[] = [...loopMutants, ...elections, ...log, ...answers, ...standbys, ...changes, ...readMutants, ...stateMutants, ...clusterMutants, ...memoryMutants, ...leaseMutants, ...lateMutants, ...timeMutants, ...watchMutants, ...liarMutants, ...guestMutants, ...largeMutants, ...attachmentMutants]
