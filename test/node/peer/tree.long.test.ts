@@ -11,7 +11,7 @@ import { TestCluster, type TestPeer } from '../../support/peers.ts'
 
 const patienceMs = 60_000
 
-describe('unattended / the tree and leases in bulk', function () {
+describe('peer / the tree and leases in bulk', function () {
   this.timeout(4 * patienceMs)
   const cluster = new TestCluster({ holders: 5, maxVoters: 3 })
   after(() => cluster.end())
