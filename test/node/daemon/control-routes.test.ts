@@ -99,7 +99,10 @@ describe('daemon / control routes / member', () => {
     await eventually('ant knows bee', () => parts.peer.peers().length === 2)
     await rejects(ask(routes, 'DELETE /peers/*', { argument: 'bee' }), peerLives.is)
     await rejects(ask(routes, 'DELETE /peers/*', { argument: 'ant', query: 'force=true' }), removesItself.is)
+    const { authority } = parts.peer.identity
     await ask(routes, 'DELETE /peers/*', { argument: 'bee', query: 'force=true' })
+    // They end the invitations that were made before, also those of the next test.
+    await eventually('new keys', () => parts.peer.identity.authority !== authority)
     await eventually('bee knows', () => peer.removed())
     await ask(memberRoutes({ ...parts, store, peer, name: 'bee' }), 'POST /leave')
     equal(left, 1)
