@@ -1,6 +1,7 @@
 // What people rely on in a trusted machine works on a follower, and over the whole round: lost, replaced, back as a follower, a holder again.
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
 import { join } from 'node:path'
+import { controlRequest } from '../../../node/cli/control-client.ts'
 import type { TestCluster } from '../../support/cluster.ts'
 import { claimWithPod, CopiedClaim } from '../../support/copies/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -50,7 +51,8 @@ describe('e2e / holders and followers, at length', function () {
   it('the keys are rotated from a follower, which gets new certificates', async () => {
     const renewals = (): number => cluster.log(first).split('certificates were renewed').length
     const before = renewals()
-    await shoalOn(cluster, first, 'keys', 'rotate', '--yes')
+    // The command would wait for the end of the old keys.
+    await controlRequest(cluster.local.machine(first).socket, { method: 'POST', path: '/keys/rotation' })
     await eventually('its renewal', () => renewals() > before, 120_000)
     await shoalOn(cluster, first, 'token', 'list')
     await servesPage(first)
