@@ -1,7 +1,7 @@
 // When watches write to their clients: all that have something, one after the other, at the end of the turn. What a watch has by then leaves
 // as one packet, and a packet costs more than all else that is done for an event. So if processors are short, a watch that has just written
 // lets the next events gather, and the longer the more the last round of packets has cost.
-import type { Clock, Timer } from '../../base/clock.ts'
+import type { Clock } from '../../base/clock.ts'
 import { atEndOfTurn } from '../../platform/turn.ts'
 import { watchGatherLeastMs, watchGatherMs, watchRestFactor } from '../limits.ts'
 
@@ -18,9 +18,8 @@ export class WatchPace {
   readonly #clock: Clock
   readonly #areProcessorsShort: () => boolean
   #due: Paced[] = []
-  #resting: Paced[] = []
-  /** One timer for all who rest. */
-  #rest: Timer | undefined
+  /** They share one timer. */
+  readonly #resting: Paced[] = []
 
   constructor(clock: Clock, areProcessorsShort: () => boolean) {
     this.#clock = clock
@@ -46,11 +45,7 @@ export class WatchPace {
   }
 
   #letRest(watch: Paced, nowMs: number): void {
-    this.#resting.push(watch)
-    this.#rest ??= this.#clock.after(watch.restsUntilMs - nowMs, () => {
-      this.#rest = undefined
-      this.#write(this.#resting.splice(0))
-    })
+    if (this.#resting.push(watch) === 1) this.#clock.after(watch.restsUntilMs - nowMs, () => this.#write(this.#resting.splice(0)))
   }
 
   #write(watches: readonly Paced[]): void {
