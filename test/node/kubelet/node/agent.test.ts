@@ -57,6 +57,20 @@ describe('kubelet / node / agent', () => {
     })
     deepEqual(bench.api.writes.filter((each) => each.includes('nodes/n1')).length <= 2, true)
   })
+  it('does not ask for its Node while the watch shows it as it should be', async () => {
+    await eventually('ready', async () => await ready() === 'True')
+    const [status, send] = [bench.runtime.status.bind(bench.runtime), bench.api.send.bind(bench.api)]
+    let looksSinceRead = 0
+    bench.runtime.status = () => (looksSinceRead++, status())
+    bench.api.send = (request) => {
+      if (request.method === 'GET' && request.path === '/api/v1/nodes/n1') looksSinceRead = 0
+      return send(request)
+    }
+    await eventually('three looks without a read', () => {
+      bench.clock.advance(2_000)
+      return looksSinceRead > 3
+    })
+  })
   it('offers fields that an API of an older release drops only now and then, until they stay', async () => {
     await eventually('ready', async () => await ready() === 'True')
     const send = bench.api.send.bind(bench.api)
