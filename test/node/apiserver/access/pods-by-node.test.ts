@@ -48,15 +48,13 @@ describe('apiserver / pods by node', () => {
     deepEqual([on('ant'), on('bee'), on('cat')], [['sly'], [], []])
   })
 
-  it('begins anew when it could not keep up, and when the state was replaced', async () => {
+  it('keeps up with a flood of changes, and begins anew when the state was replaced', async () => {
     const { write, on, agreed } = setUp()
     await write({ first: 'ant' })
     deepEqual(on('ant'), ['first'])
-    // The first transaction is handed over at once, and the others have to wait.
     const [transactions, size] = [Math.floor(watchQueueEvents / maxWrites) + 2, maxWrites]
     await Promise.all(Array.from({ length: transactions }, (_, at) => write(Object.fromEntries(Array.from({ length: size }, (_, number) => [`p${at}-${number}`, 'bee'])))))
     await write({ last: 'ant' })
-    await new Promise(setImmediate)
     deepEqual(on('ant'), ['first', 'last'])
     equal(on('bee').length, transactions * size)
     const other = setUp()
