@@ -44,7 +44,7 @@ export class Subscription {
   /** `tree` is undefined while this peer needs no parent; `wanted` is the newest index that is known to be committed. */
   tick(tree: Tree | undefined, wanted: LogIndex, nowMs: BootMs, roundTripMs: number): void {
     if (tree === undefined) return this.#moveTo(undefined, nowMs)
-    this.#await(wanted, nowMs, treePatienceMs + treeRoundTrips * roundTripMs)
+    this.#noteLag(wanted, nowMs, treePatienceMs + treeRoundTrips * roundTripMs)
     if (this.#parent?.hasAnswered === false && nowMs >= this.#parent.renewMs) this.lost(this.#parent.peer, nowMs)
     this.#moveTo(this.#choose(tree, nowMs), nowMs)
     this.#renew(nowMs)
@@ -83,7 +83,7 @@ export class Subscription {
     if (peer === this.#parent?.peer) this.#avoided.set(peer, nowMs + avoidParentMs)
   }
 
-  #await(wanted: LogIndex, nowMs: BootMs, patienceMs: number): void {
+  #noteLag(wanted: LogIndex, nowMs: BootMs, patienceMs: number): void {
     const { commit, hasRoom } = this.#deps.raft
     if (this.#awaited !== undefined && (commit >= this.#awaited.index || !hasRoom)) this.#awaited = undefined
     if (wanted <= commit) return

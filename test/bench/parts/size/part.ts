@@ -1,6 +1,5 @@
 // What the parts of `bench size` have in common: each is a program that answers as any benchmark does.
-//
-//     node --expose-gc test/bench/parts/size/NAME.part.ts [--quick] [--json]
+// `node --expose-gc test/bench/parts/size/NAME.part.ts` runs one alone, and takes `--quick` and `--json`.
 import { execFileSync, spawnSync } from 'node:child_process'
 import { basename } from 'node:path'
 import { answer, type BenchOptions, benchOptions, count, type Figure } from '../../figures.ts'
