@@ -5,7 +5,7 @@ import type { PeerStatus } from './control.ts'
 type Counted = Pick<PeerStatus, 'role' | 'state' | 'trouble'>
 
 /** So many machines that are not well get a line of their own. */
-const unwellListedMost = 20
+const unwellListedMost = 15
 
 const holdingRoles: readonly PeerStatus['role'][] = ['leader', 'voter', 'learner', 'mirror', 'peer']
 const states: readonly PeerStatus['state'][] = ['alive', 'suspect', 'dead', 'left']

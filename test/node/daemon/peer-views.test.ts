@@ -31,7 +31,7 @@ describe('daemon / peer views', () => {
   it('of a thousand machines the page gets the holders, some that are not well, and the numbers', () => {
     const views = new PeerViews({ clock: new ManualClock(), logger: silentLogger, status: () => clusterStatus(largeStatus(1_000)), examine: () => Promise.resolve({ findings: [], views: [] }) })
     const { peers, census } = views.read()
-    equal(Array.isArray(peers) && peers.length, 52)
+    equal(Array.isArray(peers) && peers.length, 47)
     deepEqual(Array.isArray(census) && census.slice(0, 2), ['1000 machines: 980 alive, 20 dead', '32 hold the state (5 of them vote), 968 followers'])
   })
 
