@@ -3,7 +3,8 @@
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
-import { putJson } from '../../../../node/peer/records.ts'
+import { encodeObject } from '../../../../node/objects/encoding.ts'
+import type { JsonObject } from '../../../../node/objects/json.ts'
 import type { Write } from '../../../../protocol/message/transaction.ts'
 import { BrowserCluster } from '../../../support/browser/cluster.ts'
 import { openPage, startBrowser } from '../../../support/browser/page.ts'
@@ -14,15 +15,17 @@ const bounds = { elements: 4_000, busyShare: 0.3 } as const
 const podsEach = 30
 const watchedSeconds = 8
 const changesPerSecond = 100
-const loadTimeoutMs = 600_000
+const loadTimeoutMs = 180_000
 const created = '2026-01-01T00:00:00Z'
+
+const putObject = (path: string, object: JsonObject): Write => ({ kind: 'put', key: `/registry/core/${path}`, value: encodeObject(object), terminating: false })
 
 function nodeWrite(number: number): Write {
   const name = `m${number}`
   const metadata = { name, uid: `node-${number}`, creationTimestamp: created, labels: { 'kubernetes.io/hostname': name } }
   const amounts = { cpu: '4', memory: '8Gi', pods: '110' }
   const status = { capacity: amounts, allocatable: amounts, conditions: [{ type: 'Ready', status: 'True' }] }
-  return putJson(`/registry/core/nodes/${name}`, { apiVersion: 'v1', kind: 'Node', metadata, spec: {}, status })
+  return putObject(`nodes/${name}`, { metadata, spec: {}, status })
 }
 
 function podWrite(number: number, restartCount = 0): Write {
@@ -32,7 +35,7 @@ function podWrite(number: number, restartCount = 0): Write {
   const conditions = ['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled'].map((type) => ({ type, status: 'True', lastTransitionTime: created }))
   const containerStatuses = [{ name: 'main', ready: true, restartCount, image: 'example/web:1', imageID: '', state: { running: { startedAt: created } } }]
   const status = { phase: 'Running', podIP: '10.244.0.2', conditions, containerStatuses }
-  return putJson(`/registry/core/pods/default/${name}`, { apiVersion: 'v1', kind: 'Pod', metadata, spec, status })
+  return putObject(`pods/default/${name}`, { metadata, spec, status })
 }
 
 /** Seconds of processor time that the page's thread has used. */
