@@ -1,14 +1,17 @@
-// Narrow watches that come and go, on the fake API.
+// Narrow watches that come and go, on the fake API and on the real one.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { Informers } from '../../../node/client/informers.ts'
 import { keyOf } from '../../../node/client/object-cache.ts'
-import { configMaps } from '../../../node/client/resource-types.ts'
+import { configMaps, secrets } from '../../../node/client/resource-types.ts'
 import type { Transport } from '../../../node/client/types.ts'
 import { selectionListedMs } from '../../../node/network/limits.ts'
 import { fewWatches, Selection } from '../../../node/network/selection.ts'
 import type { ConfigMap } from '../../../node/objects/generated/core-v1.ts'
+import { systemClock } from '../../../node/platform/clock.ts'
+import { ApiFixture } from '../../support/api-fixture.ts'
+import { eventually } from '../../support/eventually.ts'
 import { FakeApi, settle } from '../../support/fake-api.ts'
 
 describe('network / selection', () => {
@@ -58,5 +61,27 @@ describe('network / selection', () => {
     mended.resolve()
     await settle()
     deepEqual(known(), ['b/x'])
+  })
+})
+
+describe('network / selection, of the API server', () => {
+  it('hears of a named Secret from its creation to its end, and of no other', async () => {
+    const api = await ApiFixture.start()
+    const [client, clock] = [createClient(api.transport()), systemClock()]
+    const heard: string[] = []
+    const informers = new Informers({ client, clock, logger: silentLogger }, { fromLocalCopy: true })
+    const selection = new Selection({ informers, clock, changed: ({ kind, object }) => heard.push(`${kind} ${keyOf(object)}`) }, secrets, 'type!=big')
+    try {
+      await selection.need(['pair', 'release'].map((name) => ({ namespace: 'default', fieldSelector: `metadata.name=${name}` })))
+      for (const [name, type] of [['pair-2', 'Opaque'], ['release', 'big'], ['pair', 'Opaque']]) {
+        await client.resource(secrets).create({ metadata: { name, namespace: 'default' }, type })
+      }
+      await client.resource(secrets).delete('pair', 'default')
+      await eventually('its end', () => heard.length >= 2)
+      deepEqual(heard, ['added default/pair', 'deleted default/pair'])
+    } finally {
+      await selection.stop()
+      await api.stop()
+    }
   })
 })
