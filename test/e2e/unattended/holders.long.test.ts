@@ -2,7 +2,7 @@
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import { controlRequest } from '../../../node/cli/control-client.ts'
-import type { TestCluster } from '../../support/cluster.ts'
+import { isCreated, type TestCluster } from '../../support/cluster.ts'
 import { claimWithPod, CopiedClaim } from '../../support/copies/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 import { named, pageOn, servesAs, shoalOn, upWithFollowers } from './followers.ts'
@@ -81,6 +81,39 @@ describe('e2e / holders and followers, at length', function () {
     await shoalOn(cluster, voter, 'leave', '--force')
     await servesAs(cluster, lost, 'peer')
     equal((await cluster.kubectlOn(lost, ['get', 'configmap', 'dear'])).status, 0)
+    deepEqual(cluster.crashes(), [])
+  })
+})
+
+describe('e2e / holders and followers, without a majority', function () {
+  this.timeout(400_000)
+  let cluster: TestCluster
+  let followers: readonly string[]
+
+  before(async () => {
+    cluster = await upWithFollowers()
+    followers = await named(cluster, 'peer-1', 'follower')
+  })
+  after(() => cluster?.purge())
+
+  it('a follower loads an image, and runs one that only a holder has', async () => {
+    const [follower = ''] = followers
+    await shoalOn(cluster, follower, 'image', 'load', join(cluster.home, 'images', 'busybox.tar'))
+    const [holder = ''] = await named(cluster, follower, 'leader')
+    const ctr = ['ctr', '--address', '/run/containerd/containerd.sock', '--namespace', 'k8s.io']
+    await cluster.inside(holder, ...ctr, 'images', 'tag', 'docker.io/library/busybox:latest', 'example.test/by-hand:1')
+    const overrides = JSON.stringify({ spec: { nodeName: follower } })
+    await cluster.kubectl.ok(['run', 'by-hand', '--image=example.test/by-hand:1', `--overrides=${overrides}`, '--', 'sleep', 'infinity'])
+    await eventually('its Pod', async () => (await cluster.readyPods('run=by-hand')).length === 1, 120_000)
+  })
+
+  it('the cluster is recovered from a follower, and followers take the places of the lost', async () => {
+    const [follower = ''] = followers
+    for (const lost of await named(cluster, follower, 'voter')) await cluster.local.killMachine(lost)
+    await eventually('a preview', async () => (await cluster.shoal('recover', '--data-dir', cluster.dataDirectory(follower))).status === 0, 60_000)
+    await shoalOn(cluster, follower, 'recover', '--alone', '--yes')
+    for (const name of followers) await servesAs(cluster, name, 'peer', 180_000)
+    await eventually('a write', async () => isCreated(await cluster.kubectlOn(follower, ['create', 'configmap', 'later'])), 60_000)
     deepEqual(cluster.crashes(), [])
   })
 })
