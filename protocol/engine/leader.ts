@@ -1,6 +1,7 @@
 // What a peer does while it leads, beyond consensus itself: takes proposals of others and answers them once, answers reads
 // with the entries that the asker lacks, and plans voters and works. A peer that does not lead says so.
 import { membersOf } from '../consensus/configuration.ts'
+import { ringFrom } from '../membership/limits.ts'
 import { ableMs, planMs, unfitLeaderMs } from './limits.ts'
 import { planVoters } from './voters.ts'
 import { transactionOf } from '../state/machine.ts'
@@ -97,6 +98,17 @@ export class Leader {
     for (const entry of raft.uncommittedEntries()) this.#remember(entry)
     leases.elected(roster.records.map((record) => record.peer), leads, raft.leadsSinceMs ?? nowMs)
     works.elected()
+    this.#watchMembers(nowMs)
+  }
+
+  /**
+   * The others leave voters and learners to the leader, which probes those whose answers cease. Among many peers it has only two
+   * neighbours besides, so one that fell silent before the election would be probed by nobody.
+   */
+  #watchMembers(nowMs: BootMs): void {
+    const { self, raft, roster } = this.#deps
+    if (roster.records.length <= ringFrom) return
+    for (const peer of raft.members) if (peer !== self) roster.membership.answered(peer, nowMs)
   }
 
   #remember(entry: Entry): void {

@@ -59,3 +59,18 @@ describe('protocol / engine / leader', () => {
     assert.deepEqual(read?.body, { kind: 'readReply', context: 4, outcome: 'notLeader', index: 0, entries: [] })
   })
 })
+
+describe('protocol / engine / a new leader among many peers', () => {
+  it('watches the voters at once, also one that fell silent with the leader before: all others leave that to the leader', function () {
+    this.timeout(60_000)
+    const cluster = TestCluster.start(Array.from({ length: 24 }, (_, at) => `p${at + 10}`))
+    cluster.until('voters', 20_000, () => cluster.voters().length === 5)
+    const before = cluster.leader()?.id ?? ''
+    const silent = cluster.voters().find((voter) => voter !== before) ?? ''
+    cluster.crash(before)
+    cluster.isolate(silent)
+    cluster.until('another leader', 5000, () => cluster.leader() !== undefined)
+    const suspects = (): boolean => cluster.leader()?.engine.status().members.some(({ peer, state }) => peer === silent && state !== 'alive') === true
+    cluster.until('a suspicion', 1800, suspects)
+  })
+})
