@@ -185,7 +185,7 @@ export class Location implements Startable, PeerMachine {
     return this.#peer === undefined ? undefined : { peer: this.#peer, clock: this.#deps.clock, standing }
   }
 
-  /** The paths between all machines; undefined without a tunnel. */
+  /** The paths between all machines, or between some of a large cluster; undefined without a tunnel. */
   async paths(): Promise<PathsReport | undefined> {
     return (await this.#report(statusPathsMs))?.paths
   }
@@ -211,9 +211,11 @@ export class Location implements Startable, PeerMachine {
   async #report(timeoutMs: number): Promise<Required<Pick<DoctorReport, 'findings' | 'paths'>> | undefined> {
     const asker = this.asker()
     if (asker === undefined || this.#tunnelling === undefined) return undefined
-    const [{ askStandings }, { pathsReport, tunnelFindings }] = await Promise.all([import('./tunnelling/questions.ts'), import('../tunnel/report.ts')])
-    const said = (await askStandings(asker, timeoutMs)).filter(({ record }) => modeOf(record.tunnel) !== 'none')
-    return { paths: pathsReport(said), findings: tunnelFindings(asker.peer.identity.file.name, said) }
+    const [{ askStandings }, { pathsReport, tunnelFindings, worthAsking }] = await Promise.all([import('./tunnelling/questions.ts'), import('../tunnel/report.ts')])
+    const { name } = asker.peer.identity.file
+    const asked = worthAsking(name, this.#tunnelling.view(), asker.peer.peers())
+    const said = (await askStandings(asker, timeoutMs, asked)).filter(({ record }) => modeOf(record.tunnel) !== 'none')
+    return { paths: pathsReport(said), findings: tunnelFindings(name, said) }
   }
 
   /** Undefined while there is nothing to change: paths that have only just been found may not be the best yet. */

@@ -1,7 +1,7 @@
 // Puts together what all machines say of their ends of the tunnel, and says what stands in the way and what to do about it: for `shoal status`,
 // `shoal doctor` and the dashboard. Pure. What another machine says is read with care, for it may be a guest.
 import { endpointText, isPublic } from '../../protocol/paths/endpoints.ts'
-import { safeMtu } from '../../protocol/paths/limits.ts'
+import { fullMeshMost, safeMtu } from '../../protocol/paths/limits.ts'
 import { type Endpoint, type NatKind, natKinds, pathKinds } from '../../protocol/paths/types.ts'
 import { type DoctorReport, fieldOf, type PairStatus, type PathsReport } from '../base/control.ts'
 import { overheadBytes, viewMostBytes } from './limits.ts'
@@ -55,6 +55,13 @@ export function fitted(view: TunnelView): TunnelView {
   if (JSON.stringify(view).length <= viewMostBytes) return view
   const worstFirst = view.paths.toSorted(byWorse)
   return fitted({ ...view, paths: worstFirst.slice(0, Math.floor(worstFirst.length * 0.8)) })
+}
+
+/** Whom to ask about their paths. In a large cluster only some to which `self` has a path, the worst first: a question would make one. */
+export function worthAsking<Machine extends { readonly name: string }>(self: string, view: TunnelView | undefined, machines: readonly Machine[]): readonly Machine[] {
+  if (machines.length <= fullMeshMost) return machines
+  const names = new Set([self, ...(view?.paths ?? []).toSorted(byWorse).map(({ to }) => to)].slice(0, fullMeshMost))
+  return machines.filter(({ name }) => names.has(name))
 }
 
 /** Each pair once. Of what its two ends say the worse counts; a pair of which neither end has answered is left out. */

@@ -63,10 +63,9 @@ async function ask({ peer, clock }: Asker, to: PeerRecord, what: string, timeout
   return reply !== undefined && 'frame' in reply ? parseObject(reply.frame) : undefined
 }
 
-/** How every member stands, as far as it says within `timeoutMs`. */
-export function askStandings(asker: Asker, timeoutMs: number): Promise<readonly (Said & Standing & { readonly record: PeerRecord })[]> {
-  const records = asker.peer.peers()
-  const names = new Set(records.map(({ name }) => name))
+/** How these members stand, as far as they say within `timeoutMs`. */
+export function askStandings(asker: Asker, timeoutMs: number, records = asker.peer.peers()): Promise<readonly (Said & Standing & { readonly record: PeerRecord })[]> {
+  const names = new Set(asker.peer.peers().map(({ name }) => name))
   return Promise.all(records.map(async (record) => {
     const about = { record, name: record.name, endpoints: endpointsOf(outerAddresses(record)) }
     if (record.peer === asker.peer.peerId) return { ...about, ...asker.standing() }

@@ -1,7 +1,7 @@
 // What doctor says of the tunnel, and the steps of a move onto it.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { type MoveInput, type Mover, planMove, type TunnelMode } from '../../../node/tunnel/move.ts'
-import { fitted, pathsReport, readView, type Said, tunnelFindings } from '../../../node/tunnel/report.ts'
+import { fitted, pathsReport, readView, type Said, tunnelFindings, worthAsking } from '../../../node/tunnel/report.ts'
 import type { PathView } from '../../../node/tunnel/types.ts'
 import type { NatKind, PathKind } from '../../../protocol/paths/types.ts'
 
@@ -19,6 +19,15 @@ describe('tunnel / report', () => {
     const paths = [...Array.from({ length: 1_000 }, (_, at) => path(`${'m'.repeat(50)}${at}`, 'direct')), path('lost', 'none')]
     const view = fitted({ nat: 'none', isMapped: false, paths })
     deepEqual([JSON.stringify(view).length < 64_000, view.paths[0]?.to], [true, 'lost'])
+  })
+
+  it('all machines of a small cluster are asked, and of a large one those with a path, the worst for sure', () => {
+    const machines = Array.from({ length: 1_000 }, (_, at) => ({ name: `m${at}` }))
+    const asked = (...paths: readonly PathView[]) => worthAsking('m0', { nat: 'none', isMapped: false, paths }, machines).map(({ name }) => name)
+    equal(worthAsking('m0', undefined, machines.slice(0, 50)).length, 50)
+    deepEqual(asked(path('m7', 'direct')), ['m0', 'm7'])
+    const ofHub = asked(...machines.slice(1).map(({ name }) => path(name, name === 'm999' ? 'none' : 'direct')))
+    deepEqual([ofHub.length, ofHub.at(-1)], [50, 'm999'])
   })
 
   it('says nothing of direct paths', () => equal(texts([said('a', '192.0.2.1', 'none', path('b', 'direct')), said('b', '10.0.0.1', 'symmetric', path('a', 'direct'))]), ''))
