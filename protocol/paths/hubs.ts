@@ -5,9 +5,12 @@ import { isPublic } from './endpoints.ts'
 import { hubSearchMs, hubsKept, hubsMost } from './limits.ts'
 import type { MachineId, PathMember } from './types.ts'
 
+/** Whether machines of all networks can reach this one. */
+export const isOpen = ({ endpoints }: PathMember): boolean => endpoints.some(({ host }) => isPublic(host))
+
 /** Who may be a hub, best first: those that all can reach, then those that hold the state, then the oldest. */
 export function rankHubs(members: readonly PathMember[]): readonly MachineId[] {
-  const rankOf = ({ endpoints, holdsState }: PathMember): number => (endpoints.some(({ host }) => isPublic(host)) ? 0 : 2) + (holdsState === true ? 0 : 1)
+  const rankOf = (member: PathMember): number => (isOpen(member) ? 0 : 2) + (member.holdsState === true ? 0 : 1)
   const ranked = members.filter(({ mayRelay }) => mayRelay).map((member) => ({ id: member.id, rank: rankOf(member) }))
   return ranked.toSorted((a, b) => a.rank - b.rank || a.id - b.id).slice(0, hubsMost).map(({ id }) => id)
 }

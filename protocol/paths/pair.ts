@@ -29,6 +29,8 @@ export interface PairDeps {
   readonly neighbourOf: (id: MachineId) => MachineId
   /** Members that may relay to this one, and with which this machine has a link that is up and in use. */
   readonly relays: (to: PathMember) => readonly MachineId[]
+  /** In a large cluster: the hub whose share this pair is if it stays relayed, so that the first one does not carry all. */
+  readonly ownRelay: (to: MachineId) => MachineId | undefined
   readonly mayRelay: (id: MachineId) => boolean
   /** Over the link with `link`. */
   readonly send: (link: MachineId, message: PathMessage) => void
@@ -63,6 +65,7 @@ export class Pair {
   #wellMs: number
   #searchedMs = Number.NEGATIVE_INFINITY
   #searches = 0
+  #sharedMs: number
   #remindedMs = Number.NEGATIVE_INFINITY
   /** The adverts with which the own network was last tried in the place of a link that is up. */
   #triedNearer = ''
@@ -79,7 +82,7 @@ export class Pair {
     this.#relayed = new Probes(nowMs)
     this.#relay = kept?.relay ?? noRelay
     this.#last = kept?.target
-    this.#wellMs = this.#nowMs = nowMs
+    this.#wellMs = this.#sharedMs = this.#nowMs = nowMs
     this.#dialler = new Dialler({
       random: deps.random,
       tell: (kind) => this.#send(kind, this.#relay),
@@ -177,6 +180,7 @@ export class Pair {
     if (this.#dialler.mayProbe && this.link.probes.isDue(nowMs, isRegular)) this.#probe(noRelay)
     if (this.#relay !== noRelay && this.#relayed.isDue(nowMs, isRegular)) this.#probe(this.#relay)
     this.#search()
+    this.#tryOwnRelay()
     this.#beginRound()
   }
 
@@ -285,7 +289,8 @@ export class Pair {
     // Before the device has been asked, a new link may be one over TCP.
     if (relay === noRelay && this.link.endpoint === undefined) return false
     const inUse = rankOf(this.#relay, this.#relay === noRelay ? this.link.isOverTcp : this.#isRelayOverTcp)
-    return rankOf(relay, relay === noRelay ? this.link.isOverTcp : isOverTcp) < inUse
+    const rank = rankOf(relay, relay === noRelay ? this.link.isOverTcp : isOverTcp)
+    return rank < inUse || (rank === inUse && this.probes.isUp && relay === this.#deps.ownRelay(this.member.id))
   }
 
   #choose(relay: MachineId, isOverTcp: boolean, roundTripMs: number): void {
@@ -326,6 +331,13 @@ export class Pair {
     this.#searchedMs = nowMs
     const first = (this.#searches++ * relaysAtOnce) % relays.length
     for (const relay of [...relays.slice(first), ...relays.slice(0, first)].slice(0, relaysAtOnce)) this.#probe(relay)
+  }
+
+  #tryOwnRelay(): void {
+    if (!this.#chooses || this.#relay === noRelay || this.#nowMs - this.#sharedMs < betterSearchMs) return
+    this.#sharedMs = this.#nowMs
+    const relay = this.#deps.ownRelay(this.member.id)
+    if (relay !== undefined && relay !== this.#relay && this.#relayed.isUp) this.#probe(relay)
   }
 
   #beginRound(): void {

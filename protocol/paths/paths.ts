@@ -4,8 +4,8 @@
 // machines that are needed, and an input costs only the pair that it concerns. docs/internals/tunnel.md tells how it all works.
 import type { Random } from '../base/random.ts'
 import { distinct, endpointText, hostOf, isIpv4, isPublic } from './endpoints.ts'
-import { Hubs, rankHubs } from './hubs.ts'
-import { busyTickMs, endpointsMost, fullMeshMost, probeEveryMs, probeShareMs, reflexiveMost, safeMtu, sleptMs, stalledMs, standbyProbeMs } from './limits.ts'
+import { Hubs, isOpen, rankHubs } from './hubs.ts'
+import { busyTickMs, endpointsMost, fullMeshMost, hubsKept, probeEveryMs, probeShareMs, reflexiveMost, safeMtu, sleptMs, stalledMs, standbyProbeMs } from './limits.ts'
 import type { PathMessage } from './messages.ts'
 import { olderNeighbours } from './neighbours.ts'
 import { Pair, type PairDeps } from './pair.ts'
@@ -62,6 +62,8 @@ export class Paths {
   /** Of a machine that holds the state: the others that do. */
   #fellows: ReadonlySet<MachineId> = new Set()
   #mayBeHub = false
+  /** The hubs that share the pairs which need a relay for good. */
+  #sharers: readonly MachineId[] = []
   #neighbours: { readonly older: ReadonlyMap<MachineId, MachineId>; readonly atMs: number } = { older: new Map(), atMs: Number.NEGATIVE_INFINITY }
   #ended: MachineId[] = []
   #hasMoved = false
@@ -87,6 +89,7 @@ export class Paths {
       isSparse: () => this.#isSparse,
       neighbourOf: (id) => this.#neighbours.older.get(id) ?? 0,
       relays: (to) => this.#relays(to),
+      ownRelay: (id) => this.#ownRelay(id),
       mayRelay: (id) => this.#pairs.get(id)?.member.mayRelay === true,
       send: (link, message) => void this.#send.push({ link, message }),
       dial: (dial) => void this.#dials.push(dial),
@@ -128,6 +131,7 @@ export class Paths {
     const fellows = this.#isSparse && own?.holdsState === true ? members.filter((member) => member !== own && member.holdsState === true) : []
     this.#hubs.rank(ranked.filter((id) => id !== this.#self))
     this.#mayBeHub = ranked.includes(this.#self)
+    this.#sharers = this.#hubs.kept.slice(0, hubsKept).flatMap((id) => this.#others.get(id) ?? []).filter(isOpen).map(({ id }) => id)
     this.#fellows = new Set(fellows.map(({ id }) => id))
     if (!this.#isSparse) return
     this.#keepNeeded()
@@ -326,6 +330,11 @@ export class Paths {
     const likely = new Set([...this.#hubs.kept, ...(this.#fellows.has(to.id) ? this.#fellows : [])])
     const ids = [...this.isHubLinked ? likely : this.#pairs.keys()]
     return ids.filter((id) => this.#others.get(id)?.mayRelay === true && this.#isLinked(id))
+  }
+
+  #ownRelay(to: MachineId): MachineId | undefined {
+    const relay = this.#sharers[(this.#self + to) % this.#sharers.length]
+    return relay !== undefined && relay !== to && this.#isLinked(relay) ? relay : undefined
   }
 
   #moved(): void {

@@ -193,12 +193,7 @@ export class Machine implements Host<Packet<Payload>> {
       this.sentMessages++
       this.#device.send(link, { kind: 'message', bytes }, bytes.length + headerBytes)
     }
-    const { hub } = paths
-    world.after(commandUs, () => {
-      this.#hub = hub
-      for (const id of ended) this.#set.delete(id)
-      for (const path of chosen) this.#set.set(path.id, path)
-    })
+    this.#setSoon(paths.hub, chosen, ended)
     if (paths.isSparse && this.#looking !== paths) this.#lookAtTraffic(paths)
     if (world.nowUs - this.#sampledUs >= sampleEveryUs[needsSample ? 'eager' : 'idle']) this.#sample(paths)
     // Later by a little, or rounding may make it a tick that comes too early, for ever.
@@ -206,6 +201,19 @@ export class Machine implements Host<Packet<Payload>> {
     if (tickUs === this.#tickUs) return
     this.#tickUs = tickUs
     world.after(tickUs - world.nowUs, () => this.#tickUs === tickUs && this.#tick())
+  }
+
+  #setSoon(hub: MachineId | undefined, chosen: readonly Path[], ended: readonly MachineId[]): void {
+    const isSet = ({ id, relay, target }: Path): boolean => {
+      const set = this.#set.get(id)
+      return set?.relay === relay && set.target?.host === target?.host && set.target?.port === target?.port
+    }
+    if (hub === this.#hub && ended.length === 0 && chosen.every(isSet)) return
+    this.#world.after(commandUs, () => {
+      this.#hub = hub
+      for (const id of ended) this.#set.delete(id)
+      for (const path of chosen) this.#set.set(path.id, path)
+    })
   }
 
   #lookAtTraffic(paths: Paths): void {

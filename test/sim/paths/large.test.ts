@@ -93,6 +93,14 @@ describe('sim / paths / large clusters / hubs', () => {
     }
   })
 
+  it('share the pairs that need a relay for good', () => {
+    const { lab, machines, one } = large(1, 3, ['symmetric', 'symmetric', 'symmetric', 'symmetric'])
+    flowsWithin(lab, machines, 100, 1)
+    lab.run(15_000)
+    deepEqual(machines.slice(1).map(({ id }) => one.paths?.all().find((path) => path.id === id)?.relay).toSorted(), [1, 2, 3])
+    flowsWithin(lab, machines, 100, 1)
+  })
+
   it('further ones are found if all that were kept are lost', () => {
     for (const seed of seeds) {
       const { lab, hubs, one, other } = large(seed, 5, ['symmetric', 'symmetric'])

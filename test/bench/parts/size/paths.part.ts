@@ -7,7 +7,7 @@ import { count, type Figure, ratio, shown, timer } from '../../figures.ts'
 import { machineCounts, runPart } from './part.ts'
 
 const settleMs = 15_000
-const countMs = 10_000
+const countMs = 5_000
 const stepMs = 100
 /** So many pairs of machines begin to talk. */
 const newPairs = 20
@@ -54,7 +54,7 @@ function measure(size: number): Costs {
   const { user, system } = process.cpuUsage(began)
   const before = others.map(pathCount)
   lab.add('restricted', 'follower')
-  lab.run(2_000)
+  lab.run(1_000)
   return {
     paths: Math.max(...before),
     messages: Math.max(...others.map((machine) => rates.get(machine) ?? 0)),
