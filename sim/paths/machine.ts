@@ -48,6 +48,8 @@ export class Machine implements Host<Packet<Payload>> {
   /** In force in the kernel, and kept on disk. */
   readonly #set = new Map<MachineId, Path>()
   #hub: MachineId | undefined
+  /** What these two will be once the programs that set them have run. */
+  readonly #told: { readonly paths: Map<MachineId, Path>; hub?: MachineId | undefined } = { paths: new Map() }
   /** To whom traffic has gone since the daemon last looked. */
   readonly #talking = new Set<MachineId>()
   /** The run that looks at it. */
@@ -204,11 +206,14 @@ export class Machine implements Host<Packet<Payload>> {
   }
 
   #setSoon(hub: MachineId | undefined, chosen: readonly Path[], ended: readonly MachineId[]): void {
-    const isSet = ({ id, relay, target }: Path): boolean => {
-      const set = this.#set.get(id)
-      return set?.relay === relay && set.target?.host === target?.host && set.target?.port === target?.port
+    const isTold = ({ id, relay, target }: Path): boolean => {
+      const told = this.#told.paths.get(id)
+      return told?.relay === relay && told.target === target
     }
-    if (hub === this.#hub && ended.length === 0 && chosen.every(isSet)) return
+    if (hub === this.#told.hub && ended.length === 0 && chosen.every(isTold)) return
+    this.#told.hub = hub
+    for (const id of ended) this.#told.paths.delete(id)
+    for (const path of chosen) this.#told.paths.set(path.id, path)
     this.#world.after(commandUs, () => {
       this.#hub = hub
       for (const id of ended) this.#set.delete(id)
