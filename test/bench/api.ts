@@ -27,8 +27,8 @@ async function prepare(client: Client): Promise<void> {
   if (Number.isNaN(took)) throw new Error('the first Pod could not be created')
 }
 
-const { only, others } = chosenStages(process.argv.slice(2))
-const options = benchOptions(others)
+const options = benchOptions(process.argv.slice(2))
+const only = chosenStages(options.only)
 // The baselines have no tunnel between their replicas either.
 const cluster = await BenchCluster.open(options.home, '--overlay', 'vxlan')
 const folder = mkdtempSync(join(cluster.home, 'bench-'))

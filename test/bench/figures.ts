@@ -46,15 +46,18 @@ export interface BenchOptions {
   readonly home: string | undefined
   /** How many hollow machines the real cluster of `bench size` has. */
   readonly machines?: number
+  /** Which stages of `bench api` run. */
+  readonly only?: string
 }
 
 /** Reads a benchmark's arguments; throws on an unknown one. */
 export function benchOptions(words: readonly string[]): BenchOptions {
-  const options = { json: { type: 'boolean' }, quick: { type: 'boolean' }, home: { type: 'string' }, machines: { type: 'string' } } as const
-  const { json = false, quick = false, home, machines } = parseArgs({ args: [...words], options }).values
-  if (machines === undefined) return { json, quick, home }
+  const text = { type: 'string' } as const
+  const options = { json: { type: 'boolean' }, quick: { type: 'boolean' }, home: text, machines: text, only: text } as const
+  const { json = false, quick = false, home, machines, ...others } = parseArgs({ args: [...words], options }).values
+  if (machines === undefined) return { json, quick, home, ...others }
   if (!/^[1-9]\d*$/.test(machines)) throw new Error(`--machines takes a number, not ${machines}`)
-  return { json, quick, home, machines: Number(machines) }
+  return { json, quick, home, machines: Number(machines), ...others }
 }
 
 /** Whether the figure is outside its bound. What could not be measured is NaN, and missed. */

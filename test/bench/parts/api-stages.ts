@@ -5,15 +5,11 @@ export const stages = ['get', 'create1', 'create16', 'create64', 'memory', 'patc
 
 export type Stage = (typeof stages)[number]
 
-/** Takes `--only STAGE,STAGE` out of a benchmark's arguments; without it all stages run. Throws on an unknown one. */
-export function chosenStages(words: readonly string[]): { readonly only: readonly Stage[]; readonly others: readonly string[] } {
-  const split = words.flatMap((word) => (word.startsWith('--only=') ? ['--only', word.slice('--only='.length)] : [word]))
-  const at = split.indexOf('--only')
-  if (at === -1) return { only: stages, others: words }
-  const only = (split[at + 1] ?? '').split(',').map((name) => {
+/** The stages that `--only` names, with commas between them; without it all. Throws on an unknown one. */
+export function chosenStages(only: string | undefined): readonly Stage[] {
+  return only?.split(',').map((name) => {
     const stage = stages.find((known) => known === name)
     if (stage === undefined) throw new Error(`--only takes some of ${stages.join(', ')}, not "${name}"`)
     return stage
-  })
-  return { only, others: split.toSpliced(at, 2) }
+  }) ?? stages
 }
