@@ -4,26 +4,17 @@ import { exactValue, type FieldRequirement } from '../../objects/selector.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { Narrowing, RowIndex } from '../../store/types.ts'
 import { watchedLabelsKept } from '../limits.ts'
+import { onNode } from '../node-index.ts'
 import type { Storage } from '../storage.ts'
 import { textsNamed } from '../stored-texts.ts'
 import type { Selection } from './list-options.ts'
+
+export { onNode }
 
 /** Where to look for what a selector means. */
 export interface Place {
   readonly prefix: string
   readonly only: Narrowing | undefined
-}
-
-const nodeNamesIn = textsNamed('nodeName')
-/** By the prefix of the kind: only Pods and slices of devices can be selected so. */
-const nodeIndexes = new Map<string, RowIndex>()
-
-/** The objects of a kind that name this Node anywhere. */
-export function onNode(storage: Storage, definition: ResourceDefinition, node: string): Narrowing {
-  const prefix = storage.prefix(definition, '')
-  const index = nodeIndexes.get(prefix) ?? { prefix, valuesOf: ({ value }) => nodeNamesIn(value) }
-  nodeIndexes.set(prefix, index)
-  return { index, value: node }
 }
 
 /** For watches only, which build nothing. A read finds a name by its key. */
