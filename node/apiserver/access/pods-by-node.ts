@@ -6,9 +6,9 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import { stringIn } from '../../objects/access.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
+import { onNode } from '../node-index.ts'
 import type { Rest } from '../rest.ts'
 import type { Storage } from '../storage.ts'
-import { onNode } from '../verbs/narrowing.ts'
 
 export class PodsByNode {
   readonly #storage: Storage
