@@ -6,16 +6,26 @@ import { randomInt } from 'node:crypto'
 import type { Clock } from '../../base/clock.ts'
 import type { PeerIdentity } from '../data-directory.ts'
 import { joinNoTurn, joinRefused, joinUnreachable, noAgreement } from '../errors.ts'
+import { joinAgainMostMs, joinAgainMs } from '../limits.ts'
 import { type Applicant, askPeer, type JoinOptions, NotNow, type Pass, Unreachable } from './join-talk.ts'
+
+/** Of the time that it has waited, a machine waits at least this share again. */
+const waitedShare = 0.25
 
 /** Asks until somebody lets it in. Throws what is final, SHOAL_JOIN_UNREACHABLE when nobody answers, and SHOAL_JOIN_NO_TURN. */
 export async function askAround(node: Libp2p, pass: Pass, applicant: Applicant, options: JoinOptions, clock: Clock): Promise<PeerIdentity> {
   const startMs = clock.bootMs()
-  for (;;) {
-    const answer = await askEach(node, pass, applicant, options, clock)
+  for (let round = 0; ; round++) {
+    const answer = await askEach(node, pass, applicant, options, clock).catch((error: unknown) => {
+      // Somebody was there before. While hundreds knock, even its kernel may take no more connections.
+      if (round > 0 && joinUnreachable.is(error)) return new NotNow('no peer answers any more', joinAgainMs, error)
+      throw error
+    })
     if (!(answer instanceof NotNow)) return answer
+    // The longer the queue, the less often each of those in it asks: every question costs a member a handshake.
+    const leastMs = Math.max(answer.afterMs, Math.min(joinAgainMostMs, (clock.bootMs() - startMs) * waitedShare))
     // Up to half as long again, or all who were told the same would come at once.
-    const waitMs = answer.afterMs + randomInt(Math.ceil(answer.afterMs / 2) + 1)
+    const waitMs = leastMs + randomInt(Math.ceil(leastMs / 2) + 1)
     const waitedMs = clock.bootMs() - startMs
     if (waitedMs + waitMs > pass.patienceMs) throw answer.refusal ?? joinNoTurn.make({ seconds: Math.round(waitedMs / 1_000), why: answer.message })
     options.waits?.(answer.message)

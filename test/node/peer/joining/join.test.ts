@@ -23,6 +23,7 @@ import { Trust } from '../../../../node/peer/wire/trust.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { oneDay, TestCluster } from '../../../support/peers.ts'
+import { reservePort } from '../../../support/ports.ts'
 
 const clock = systemClock()
 const shifted = (byMs: number): Clock => ({ ...clock, wallMs: () => clock.wallMs() + byMs })
@@ -203,6 +204,22 @@ describe('peer / join, many at once', function () {
     assert.match(waited[0] ?? '', /does not answer as a peer/)
     for (const socket of connections) socket.destroy()
     silent.close()
+  })
+
+  it('a peer that was there, and then takes no connection - is asked again', async () => {
+    const port = await reservePort()
+    const overrun = createServer((socket) => socket.destroy())
+    await new Promise<void>((resolve) => { overrun.listen(port, '127.0.0.1', resolve) })
+    const good = parseInvitation(await cluster.invite('ant'))
+    const text = formatInvitation({ ...good, addresses: good.addresses.map((address) => address.replace(/tcp\/\d+/, `tcp/${port}`)) })
+    const waited: string[] = []
+    const ending = new AbortController()
+    const waits = (why: string): void => {
+      if (waited.push(why) === 1) overrun.close()
+      else ending.abort()
+    }
+    await assert.rejects(joinCluster(cluster.directory('gnu'), text, { ...optionsOf('gnu', waited), waits, signal: ending.signal }, clock), noAgreement.is)
+    assert.equal(waited[1], 'no peer answers any more')
   })
 
   it('twenty through one member - all become members', async () => {
