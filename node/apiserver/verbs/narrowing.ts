@@ -9,8 +9,6 @@ import type { Storage } from '../storage.ts'
 import { textsNamed } from '../stored-texts.ts'
 import type { Selection } from './list-options.ts'
 
-export { onNode }
-
 /** Where to look for what a selector means. */
 export interface Place {
   readonly prefix: string
