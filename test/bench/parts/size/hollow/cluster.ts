@@ -1,0 +1,120 @@
+// Three whole peers of `shoal up`, and hollow machines in a few processes beside them. These run in the network of the yard, which is the
+// peers' router and takes the machines' addresses as its own. A fourth whole machine follows, and is off until its memory is measured.
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { required } from '../../../../../protocol/base/assert.ts'
+import { controlRequest } from '../../../../../node/cli/control-client.ts'
+import { yardPid } from '../../../../../node/cli/machines/yard-process.ts'
+import type { Client } from '../../../../../node/client/client.ts'
+import { rootless } from '../../../../support/cluster.ts'
+import { BenchCluster } from '../../../cluster.ts'
+import { timeUsed } from '../../processor-time.ts'
+import { FollowerMemory } from '../follower-memory.ts'
+import type { HostAnswer, HostOrder } from './host.ts'
+import { hollowNetwork } from './objects.ts'
+
+const machinesPerHost = 250
+const tickMs = 10
+/** No hollow machine could have a device of WireGuard. The range has a /24 for 4,096 Nodes. */
+const upOptions = ['--peers', '4', '--overlay', 'vxlan', '--pod-range', '10.128.0.0/12']
+
+/** What some processes have used. */
+export interface Use {
+  readonly processorMs: number
+  readonly memoryMiB: number
+}
+
+function useOf(pid: number): Use {
+  const residentKiB = Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
+  return { processorMs: timeUsed(readFileSync(`/proc/${pid}/stat`, 'utf8')).ownTicks * tickMs, memoryMiB: residentKiB / 1024 }
+}
+
+/** See the head of this file. */
+export class HollowCluster {
+  readonly peers: BenchCluster
+  readonly follower: FollowerMemory
+  /** One for each of the three peers. */
+  readonly clients: readonly Client[]
+  /** In memory: a thousand machines have a thousand disks. */
+  readonly #root = mkdtempSync('/dev/shm/shoal-hollow-')
+  readonly #hosts: ChildProcess[] = []
+
+  private constructor(peers: BenchCluster, follower: FollowerMemory, clients: readonly Client[]) {
+    this.peers = peers
+    this.follower = follower
+    this.clients = clients
+  }
+
+  /** Without hollow machines yet. */
+  static async open(quick: boolean): Promise<HollowCluster> {
+    // The daemons find it in their environment: whoever joins after the three holds no state.
+    process.env['SHOAL_HOLDERS'] = '3'
+    const peers = await BenchCluster.open(undefined, ...upOptions)
+    try {
+      const follower = await FollowerMemory.begin(peers, quick)
+      return new HollowCluster(peers, follower, await Promise.all(follower.holders.map((name) => peers.client(name))))
+    } catch (error) {
+      await peers.close()
+      throw error
+    }
+  }
+
+  /** The control socket of one of the three. */
+  get socket(): string {
+    return this.peers.local.machine(required(this.follower.holders[0], 'a peer')).socket
+  }
+
+  /** Where the hollow machines write their warnings. */
+  get logFile(): string {
+    return join(this.#root, 'machines.log')
+  }
+
+  /** So many machines join by an invitation; they do not run yet. */
+  async join(machines: number): Promise<void> {
+    const yard = required(yardPid(this.peers.home), 'the yard')
+    required(await this.peers.inNetworkAt(yard, 'ip', 'route', 'replace', 'local', hollowNetwork, 'dev', 'lo'), 'the route to the hollow machines')
+    const body = { ttlSeconds: 3_600, uses: machines, role: 'peer' }
+    const { invitation } = await controlRequest<{ readonly invitation: string }>(this.socket, { method: 'POST', path: '/tokens', body })
+    const hosts = Math.ceil(machines / machinesPerHost)
+    const log = openSync(this.logFile, 'a')
+    const command = ['-t', String(yard), ...(rootless ? ['-U', '--preserve-credentials'] : []), '-n', process.execPath, ...process.execArgv, join(import.meta.dirname, 'host.ts')]
+    // A session for each, as the peers have: Linux shares the processors between sessions first. They end when this process does.
+    while (this.#hosts.length < hosts) this.#hosts.push(spawn('nsenter', command, { stdio: ['ignore', log, log, 'ipc'], detached: true }))
+    const numbers = Array.from({ length: machines }, (_, number) => number)
+    await this.#order((host) => ({ kind: 'join', invitation, root: this.#root, numbers: numbers.filter((number) => number % hosts === host) }))
+  }
+
+  /** Has all hollow machines do it; answers for all together. */
+  async order(order: HostOrder): Promise<HostAnswer> {
+    const answers = await this.#order(() => order)
+    const sum = (of: (answer: HostAnswer) => number): number => answers.reduce((total, answer) => total + of(answer), 0)
+    return { bytes: sum(({ bytes }) => bytes), ended: sum(({ ended }) => ended), failures: answers.flatMap(({ failures }) => failures) }
+  }
+
+  #order(orderOf: (host: number) => HostOrder): Promise<readonly HostAnswer[]> {
+    return Promise.all(this.#hosts.map((host, number) => new Promise<HostAnswer>((resolve, reject) => {
+      const ended = (): void => reject(new Error(`a process of hollow machines has ended:\n${readFileSync(this.logFile, 'utf8').slice(-2_000)}`))
+      if (!host.connected) return ended()
+      host.once('exit', ended)
+      host.once('message', (answer: HostAnswer) => {
+        host.off('exit', ended)
+        resolve(answer)
+      })
+      host.send(orderOf(number))
+    })))
+  }
+
+  /** Of each peer's daemon, and of each process of hollow machines. */
+  async use(): Promise<{ readonly daemons: readonly Use[]; readonly hosts: readonly Use[] }> {
+    const daemons = [...(await this.peers.local.pids()).values()].flatMap(({ pid }) => pid ?? [])
+    return { daemons: daemons.map(useOf), hosts: this.#hosts.flatMap(({ pid }) => pid ?? []).map(useOf) }
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#hosts.filter((host) => host.kill('SIGKILL')).map((host) => once(host, 'exit')))
+    rmSync(this.#root, { recursive: true, force: true })
+    await this.peers.close()
+  }
+}
