@@ -16,7 +16,7 @@ export interface HostAnswer extends Readonly<Received> {
   readonly failures: readonly string[]
 }
 
-/** More at a time only wait at the peers' doors. */
+/** The machines share a thread: if all shook hands at once, each would give up on its handshakes before they were done, again and again. */
 const atOnce = new Slots(4)
 const logger = createLogger('warn')
 const machines: HollowMachine[] = []

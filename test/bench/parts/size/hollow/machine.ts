@@ -81,7 +81,7 @@ export class HollowMachine {
     await joinCluster(this.#directory, invitation, { name: this.name, addresses: this.#multiaddrs, hosts: [this.#address], zone: '' }, clock)
   }
 
-  /** Answers how it reaches the API. `machines`: how many the cluster has. `failed` hears why it cannot go on. */
+  /** Resolves when its Node is Ready, with how it reaches the API. `machines`: how many the cluster has. `failed` hears why it cannot go on. */
   async start(machines: number, failed: (why: string) => void): Promise<ServersDeps> {
     const store = memoryStore({ clock, metrics: noMetrics })
     const peer = this.#peerOn(store, failed)
@@ -101,10 +101,10 @@ export class HollowMachine {
     const node = () => own.cache.get(this.name)
     const agent = new NodeAgent({ ...well, client, clock, logger, node, machines: () => machines }, this.#nodeOptions(store))
     agent.start(hardware, kubeletPort)
-    own.onChange(({ object }) => {
-      if (!isNodeReady(object)) agent.hurry()
-    })
+    const ready = Promise.withResolvers<void>()
+    own.onChange(({ object }) => (isNodeReady(object) ? ready.resolve() : agent.hurry()))
     own.start()
+    await ready.promise
     reportPods({ client, clock, logger, random, node }, this.name, this.#address)
     return way
   }
