@@ -17,8 +17,13 @@ import { hollowNetwork } from './objects.ts'
 
 const machinesPerHost = 250
 const tickMs = 10
+/** As in the machines of `shoal up`. */
+const daemonNice = -10
 /** No hollow machine could have a device of WireGuard. The range has a /24 for 4,096 Nodes. */
 const upOptions = ['--peers', '4', '--overlay', 'vxlan', '--pod-range', '10.128.0.0/12']
+
+/** Runs its arguments with the priority that the peers' daemons have, which only root may ask for. */
+const asDaemon = `{ echo ${daemonNice} > /proc/self/autogroup; renice -n ${daemonNice} $$; } > /dev/null 2>&1; exec "$@"`
 
 /** What some processes have used. */
 export interface Use {
@@ -81,7 +86,7 @@ export class HollowCluster {
     const log = openSync(this.logFile, 'a')
     const command = ['-t', String(yard), ...(rootless ? ['-U', '--preserve-credentials'] : []), '-n', process.execPath, ...process.execArgv, join(import.meta.dirname, 'host.ts')]
     // A session for each, as the peers have: Linux shares the processors between sessions first. They end when this process does.
-    while (this.#hosts.length < hosts) this.#hosts.push(spawn('nsenter', command, { stdio: ['ignore', log, log, 'ipc'], detached: true }))
+    while (this.#hosts.length < hosts) this.#hosts.push(spawn('sh', ['-c', asDaemon, 'sh', 'nsenter', ...command], { stdio: ['ignore', log, log, 'ipc'], detached: true }))
     const numbers = Array.from({ length: machines }, (_, number) => number)
     await this.#order((host) => ({ kind: 'join', invitation, root: this.#root, numbers: numbers.filter((number) => number % hosts === host) }))
   }

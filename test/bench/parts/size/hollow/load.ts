@@ -16,7 +16,10 @@ import { deploymentOf, hollowName, podSpec, serviceOf } from './objects.ts'
 const podsPerNamespace = 3_000
 /** Of those that fill the cluster; each has a Service. */
 const podsPerApp = 30
-const createsAtOnce = 48
+const createsAtOnce = 24
+/** No further Pod is made while so many wait: a thread of hollow machines that falls behind sends no heartbeats, and they all die. */
+const pendingMost = 50
+const pendingLookMs = 20
 const createAttempts = 30
 /** A Deployment of so many Pods is made each second, with its Service. */
 const podsPerSecond = 5
@@ -47,10 +50,16 @@ async function insist(create: () => Promise<unknown>): Promise<void> {
 export async function createPods(clients: readonly Client[], count: number, machines: number): Promise<void> {
   for (const name of new Set(range(count).map(namespaceOf))) await insist(() => turnOf(clients, 0).resource(namespaces).create({ metadata: { name } }))
   const slots = new Slots(createsAtOnce)
-  await Promise.all(range(count).map((number) => slots.run(() => insist(() => turnOf(clients, number).resource(pods).create({
-    metadata: { name: `${appOf(number)}-${number}`, namespace: namespaceOf(number), labels: { app: appOf(number) } },
-    spec: { ...podSpec, nodeName: hollowName(number % machines) },
-  })))))
+  const pending = new Informer({ client: turnOf(clients, 0), clock: systemClock(), logger: silentLogger }, pods, { narrow: { fieldSelector: 'status.phase=Pending' } })
+  const create = async (number: number): Promise<void> => {
+    const hasRoom = (): Promise<boolean> => Promise.resolve(pending.cache.size < pendingMost)
+    if (Number.isNaN(await secondsUntil(performance.now(), 4 * patienceSeconds, hasRoom, pendingLookMs))) throw new Error('the hollow machines report no Pods any more')
+    const metadata = { name: `${appOf(number)}-${number}`, namespace: namespaceOf(number), labels: { app: appOf(number) } }
+    await insist(() => turnOf(clients, number).resource(pods).create({ metadata, spec: { ...podSpec, nodeName: hollowName(number % machines) } }))
+  }
+  pending.start()
+  await pending.whenSynced()
+  await Promise.all(range(count).map((number) => slots.run(() => create(number)))).finally(() => pending.stop())
 }
 
 /** Makes the Services of those Pods, and answers how many they are. */
