@@ -52,9 +52,10 @@ export function readView(value: unknown, names: ReadonlySet<string>): TunnelView
 
 /** A view that is short enough to be sent: of the many paths of a hub the worst. */
 export function fitted(view: TunnelView): TunnelView {
-  if (JSON.stringify(view).length <= viewMostBytes) return view
+  const short = view.trouble === undefined ? view : { ...view, trouble: view.trouble.slice(0, troubleMostChars) }
+  if (JSON.stringify(short).length <= viewMostBytes) return short
   const worstFirst = view.paths.toSorted(byWorse)
-  return fitted({ ...view, paths: worstFirst.slice(0, Math.floor(worstFirst.length * 0.8)) })
+  return fitted({ ...short, paths: worstFirst.slice(0, Math.floor(worstFirst.length * 0.8)) })
 }
 
 /** Whom to ask about their paths. In a large cluster only some to which `self` has a path, the worst first: a question would make one. */

@@ -21,6 +21,11 @@ describe('tunnel / report', () => {
     deepEqual([JSON.stringify(view).length < 64_000, view.paths[0]?.to], [true, 'lost'])
   })
 
+  it('so is what a program has said of thousands of routes', () => {
+    const view = fitted({ nat: 'none', isMapped: false, paths: [path('b', 'direct')], trouble: 'Cannot find device\n'.repeat(4_000) })
+    deepEqual([JSON.stringify(view).length < 64_000, view.paths.length, view.trouble?.startsWith('Cannot find device')], [true, 1, true])
+  })
+
   it('all machines of a small cluster are asked, and of a large one those with a path, the worst for sure', () => {
     const machines = Array.from({ length: 1_000 }, (_, at) => ({ name: `m${at}` }))
     const asked = (...paths: readonly PathView[]) => worthAsking('m0', { nat: 'none', isMapped: false, paths }, machines).map(({ name }) => name)
