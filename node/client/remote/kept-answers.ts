@@ -76,7 +76,11 @@ export class KeptAnswers {
   /** Works the events of a watch into its list. */
   follow(request: ApiRequest): { observe(event: ApiWatchEvent): void; end(): void } {
     const asked = askedOf(request)
-    const count = (by: number): unknown => this.#followers.set(asked, (this.#followers.get(asked) ?? 0) + by)
+    const count = (by: number): void => {
+      const followers = (this.#followers.get(asked) ?? 0) + by
+      if (followers > 0) this.#followers.set(asked, followers)
+      else this.#followers.delete(asked)
+    }
     count(1)
     // Without the versions between, the list would never have been.
     const isContinuous = Number(request.query?.['resourceVersion'] ?? 0) <= (this.#kept.get(asked)?.head.version ?? -1)
