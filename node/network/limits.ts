@@ -18,8 +18,11 @@ export const retryDelayMs = 1_000
 export const refusedRetryMostMs = 300_000
 /** Narrow watches of one kind (selection.ts); beyond, wider ones take their place. A connection to the API carries 250 requests at a time. */
 export const selectionWatchesMost = 64
-/** The first list of such a watch is waited for so long. Then policies let in, and Ingress serves, only what is known. */
-export const selectionListedMs = 30_000
+/**
+ * The first list of such a watch is waited for so long. Then policies let in, and Ingress serves, only what is known. At the daemon's start
+ * nothing is known yet; later the wait also holds back what is newly forbidden.
+ */
+export const selectionListedMs = { atStart: 30_000, later: 3_000 } as const
 /** Pods with certain labels in more namespaces than this are watched by their labels alone. */
 export const namespacesWatchedApart = 8
 /** While policies name more Pods of other machines than this, changes of these gather for up to a second before the rules are made anew. */

@@ -7,7 +7,7 @@ import type { Informers } from '../client/informers.ts'
 import { keyOf, versionOf } from '../client/object-cache.ts'
 import type { ResourceType } from '../client/resource-types.ts'
 import type { ApiObject } from '../client/types.ts'
-import { selectionListedMs, selectionWatchesMost } from './limits.ts'
+import { selectionWatchesMost } from './limits.ts'
 
 /** Which objects one watch is for. What it does not say may be anything. */
 export interface Narrowing {
@@ -41,7 +41,7 @@ export interface SelectionDeps<T> {
 
 interface Watch<T extends ApiObject> {
   readonly informer: Informer<T>
-  /** Resolves with its first list, after `selectionListedMs` without one, or when it ends. */
+  /** Resolves with its first list, when that has taken too long, or when it ends. */
   readonly waited: PromiseWithResolvers<void>
   /** Runs while somebody may wait. */
   timer: Timer | undefined
@@ -82,15 +82,15 @@ export class Selection<T extends ApiObject> {
   }
 
   /**
-   * These are needed from now on. Undefined if they are known; else it resolves when they are, or have been waited for long enough: a
-   * machine that is cut off must go on with what it has.
+   * These are needed from now on. Undefined if they are known; else it resolves when they are, or after `waitMs`: a machine that
+   * is cut off must go on with what it has.
    */
-  need(narrowings: readonly Narrowing[]): Promise<unknown> | undefined {
+  need(narrowings: readonly Narrowing[], waitMs: number): Promise<unknown> | undefined {
     if (this.#isStopped) return undefined
     const needed = new Map(fewWatches(narrowings, selectionWatchesMost).map((one) => [idOf(one), one]))
     this.#needed = new Set(needed.keys())
     const waits = [...needed].flatMap(([id, narrowing]) => {
-      const { timer, waited } = this.#watches.get(id) ?? this.#begin(id, narrowing)
+      const { timer, waited } = this.#watches.get(id) ?? this.#begin(id, narrowing, waitMs)
       return timer === undefined ? [] : [waited.promise]
     })
     this.#endNeedless()
@@ -102,11 +102,11 @@ export class Selection<T extends ApiObject> {
     await Promise.all([...this.#watches].map(([id, watch]) => this.#end(id, watch)))
   }
 
-  #begin(id: string, narrowing: Narrowing): Watch<T> {
+  #begin(id: string, narrowing: Narrowing, waitMs: number): Watch<T> {
     const { informers, clock, changed } = this.#deps
     const fields = [narrowing.fieldSelector, this.#always].filter((one) => one !== undefined)
     const informer = informers.apart(this.#type, { ...narrowing, fieldSelector: fields.length === 0 ? undefined : fields.join(',') })
-    const watch: Watch<T> = { informer, waited: Promise.withResolvers(), timer: clock.after(selectionListedMs, () => release(watch)) }
+    const watch: Watch<T> = { informer, waited: Promise.withResolvers(), timer: clock.after(waitMs, () => release(watch)) }
     this.#watches.set(id, watch)
     informer.onChange(changed)
     informer.start()

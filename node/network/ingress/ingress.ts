@@ -26,7 +26,7 @@ import { isOwnIngress, wantsTheSame } from '../../objects/services/ingress-class
 import { dnsSubdomain } from '../../objects/names.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { youngRoom } from '../../platform/tuning/young-room.ts'
-import { ingressesTold, ingressRetryMs } from '../limits.ts'
+import { ingressesTold, ingressRetryMs, selectionListedMs } from '../limits.ts'
 import { movedServices, type ServingInput } from '../proxy/model.ts'
 import { Surroundings } from '../proxy/surroundings.ts'
 import { type Narrowing, Selection } from '../selection.ts'
@@ -171,7 +171,8 @@ export class Ingress {
   /** False if it names Secrets that are not known yet: hosts would be without their certificates, so it is made again when they are. */
   #tellTable(): boolean {
     const table = this.#table()
-    const listed = this.#namedSecrets.need([...this.#secrets.keys()].flatMap(watchOf))
+    const named = [...this.#secrets.keys()].flatMap(watchOf)
+    const listed = this.#namedSecrets.need(named, selectionListedMs[this.#served === undefined ? 'atStart' : 'later'])
     if (listed !== undefined) {
       void listed.then(() => this.#tableIsDue())
       return false

@@ -16,7 +16,7 @@ import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { NetworkPolicy } from '../../objects/generated/networking-v1.ts'
 import { familyOf } from '../../objects/services/ip-families.ts'
 import { runCommand } from '../../platform/processes.ts'
-import { commandTimeoutMs, promptPolicyPods, retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
+import { commandTimeoutMs, promptPolicyPods, retryDelayMs, rulesCheckEveryMs, selectionListedMs } from '../limits.ts'
 import { objection, transact } from '../nft.ts'
 import { bridgeMac } from '../overlay/bridge.ts'
 import { showBridged } from '../overlay/bridged.ts'
@@ -145,7 +145,8 @@ export class PolicyEnforcer {
 
   /** Follows the Pods that are named now. Undefined if they are known; else it resolves when they are. */
   #follow(): Promise<unknown> | undefined {
-    return this.#namedPods.need(namedPods(this.#policies.cache.list(), this.#ownPods.cache.list(), this.#namespaces.cache.list()))
+    const named = namedPods(this.#policies.cache.list(), this.#ownPods.cache.list(), this.#namespaces.cache.list())
+    return this.#namedPods.need(named, selectionListedMs[this.#rules === undefined ? 'atStart' : 'later'])
   }
 
   #knownPods(): readonly Pod[] {

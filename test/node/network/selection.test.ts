@@ -6,13 +6,14 @@ import { Informers } from '../../../node/client/informers.ts'
 import { keyOf } from '../../../node/client/object-cache.ts'
 import { configMaps, secrets } from '../../../node/client/resource-types.ts'
 import type { Transport } from '../../../node/client/types.ts'
-import { selectionListedMs } from '../../../node/network/limits.ts'
 import { fewWatches, Selection } from '../../../node/network/selection.ts'
 import type { ConfigMap } from '../../../node/objects/generated/core-v1.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { ApiFixture } from '../../support/api-fixture.ts'
 import { eventually } from '../../support/eventually.ts'
 import { FakeApi, settle } from '../../support/fake-api.ts'
+
+const waitMs = 30_000
 
 describe('network / selection', () => {
   let api: FakeApi
@@ -41,23 +42,23 @@ describe('network / selection', () => {
   })
 
   it('has each object once, follows it, and lets it go when it is not needed any more', async () => {
-    await selection.need([{ namespace: 'a' }, { labelSelector: 'app=x' }])
+    await selection.need([{ namespace: 'a' }, { labelSelector: 'app=x' }], waitMs)
     deepEqual(known(), ['a/x', 'b/x', 'c/x'])
-    equal(selection.need([{ namespace: 'a' }]), undefined)
+    equal(selection.need([{ namespace: 'a' }], waitMs), undefined)
     api.change('/api/v1/namespaces/a/configmaps/x', (old: ConfigMap) => ({ ...old, data: { is: 'new' } }))
     await settle()
     deepEqual([known(), selection.get('a/x')?.data], [['a/x'], { is: 'new' }])
   })
 
   it('keeps what it has until the new lists are in, and does not wait for them for ever', async () => {
-    await selection.need([{ namespace: 'a' }])
+    await selection.need([{ namespace: 'a' }], waitMs)
     const mended = Promise.withResolvers<void>()
     line = mended.promise
-    const waited = selection.need([{ namespace: 'b' }])
+    const waited = selection.need([{ namespace: 'b' }], waitMs)
     ok(waited)
-    api.clock.advance(selectionListedMs)
+    api.clock.advance(waitMs)
     await waited
-    deepEqual([selection.need([{ namespace: 'b' }]), known()], [undefined, ['a/x']])
+    deepEqual([selection.need([{ namespace: 'b' }], waitMs), known()], [undefined, ['a/x']])
     mended.resolve()
     await settle()
     deepEqual(known(), ['b/x'])
@@ -72,7 +73,7 @@ describe('network / selection, of the API server', () => {
     const informers = new Informers({ client, clock, logger: silentLogger }, { fromLocalCopy: true })
     const selection = new Selection({ informers, clock, changed: ({ kind, object }) => heard.push(`${kind} ${keyOf(object)}`) }, secrets, 'type!=big')
     try {
-      await selection.need(['pair', 'release'].map((name) => ({ namespace: 'default', fieldSelector: `metadata.name=${name}` })))
+      await selection.need(['pair', 'release'].map((name) => ({ namespace: 'default', fieldSelector: `metadata.name=${name}` })), waitMs)
       for (const [name, type] of [['pair-2', 'Opaque'], ['release', 'big'], ['pair', 'Opaque']]) {
         await client.resource(secrets).create({ metadata: { name, namespace: 'default' }, type })
       }

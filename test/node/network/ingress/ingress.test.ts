@@ -133,6 +133,27 @@ describe('network / ingress / ingress', () => {
     }
   })
 
+  it('a Secret that is slow to come holds back the end of another Ingress only for a moment', async () => {
+    const { web, port, answers } = await site()
+    try {
+      await begin('a', port)
+      await serve(web, 'web')
+      await answers(200)
+      const apart = informers.apart.bind(informers)
+      informers.apart = (type, narrow) => Object.assign(apart(type, narrow), { start: () => undefined })
+      const rules = [{ host: 'slow.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } }] } }]
+      const spec = { ingressClassName: 'shoal', tls: [{ hosts: ['slow.test'], secretName: 'slow' }], rules }
+      api.put('/apis/networking.k8s.io/v1/namespaces/default/ingresses', { metadata: { name: 'slow' }, spec } as never)
+      await settle(12)
+      api.remove('/apis/networking.k8s.io/v1/namespaces/default/ingresses/web')
+      await settle(12)
+      api.clock.advance(3_000)
+      await answers(404)
+    } finally {
+      web.close()
+    }
+  })
+
   it('of many Ingresses it makes one table after a wait, and endpoints do not wait for it', async () => {
     const { web, port, answers } = await site()
     const more = (number: number): void => void api.put('/apis/networking.k8s.io/v1/namespaces/default/ingresses', {

@@ -93,6 +93,21 @@ await enforcer.stop()
 console.log(JSON.stringify(answers))
 `
 
+const unlisted = `${beginning}
+const objects = new Map([[networkPolicies, []], [pods, [pod('till', ['10.244.1.9'])]]])
+const apart = () => ({ start: () => {}, stop: async () => {}, onChange: () => {}, hasSynced: () => false, whenSynced: () => new Promise(() => {}), cache: { list: () => [] } })
+const enforcer = new PolicyEnforcer({ informers: { ...informersOf(objects), apart }, clock, logger: silentLogger, events: recorder }, 'm1', () => ['10.244.1.0/24'])
+await enforcer.start()
+objects.get(networkPolicies).push({ metadata: { name: 'till', namespace: 'shop' }, spec: { podSelector: {}, policyTypes: ['Ingress'], ingress: [{ from: [{ podSelector: {} }] }] } })
+const admitted = enforcer.admit('till', ['10.244.1.9'])
+await new Promise(setImmediate)
+const { delayMs, run } = retries.at(-1)
+run()
+const answers = [delayMs, (await admitted) ?? 'protected', ruleset().includes('10.244.1.9 : jump')]
+await enforcer.stop()
+console.log(JSON.stringify(answers))
+`
+
 describe('network / policy / enforcer', () => {
   /** What a program answers that finds this in place of nft. */
   const run = (script: string, nft: string): unknown => {
@@ -118,6 +133,10 @@ describe('network / policy / enforcer', () => {
 
   it('follows only the Pods that the policies of its own name, and admits none until it knows them', () => {
     deepEqual(run(lazy, 'PATH=${PATH#*:}; exec nft "$@"'), ['protected', [], 'waits', 'protected', ['shop app=buyer'], true])
+  })
+
+  it('a list of named Pods that does not come holds a new policy back only for a moment', () => {
+    deepEqual(run(unlisted, 'PATH=${PATH#*:}; exec nft "$@"'), [3_000, 'protected', true])
   })
 
   it('one refused policy isolates its Pods, and holds back no other; it is tried again', () => {
