@@ -2,7 +2,6 @@
 // Pods; works.ts is the rest. It is a file of its own so that it is loaded last: the others wait for a word of a peer that comes back, and
 // the peer speaks long before all this is there. It decides nothing itself.
 import { randomUUID } from 'node:crypto'
-import { isFollower } from '../../protocol/base/roles.ts'
 import { createApiServer, type ApiServer } from '../apiserver/api-server.ts'
 import { commandFact, sessionFact } from '../apiserver/verbs/author.ts'
 import type { ClusterStatus, DoctorReport } from '../base/control.ts'
@@ -14,7 +13,6 @@ import { authenticatedGroup, mastersGroup, nodesGroup } from '../identity/users.
 import { DataDirectory } from '../peer/data-directory.ts'
 import type { Peer } from '../peer/peer.ts'
 import { Succession } from '../peer/holders/succession.ts'
-import { readPeerNamed } from '../peer/records.ts'
 import { judgeOfPeople } from '../peer/keys/issued.ts'
 import { giveVoteUp, type RemovalDeps, removeSelf } from '../peer/joining/removal.ts'
 import { mainThreadWait } from '../platform/processor-wait.ts'
@@ -30,6 +28,7 @@ import { commandsOfFollowers } from './guests/commands.ts'
 import { fitnessOf } from './guests/fitness.ts'
 import { guestFarewells } from './guests/guest-leaving.ts'
 import { tellStatus } from './guests/guest-status.ts'
+import { nodeTrust } from './guests/node-trust.ts'
 import type { NamedImages } from './images/keeper.ts'
 import { namedImages } from './images/named.ts'
 import { uploadsOnDemand } from './images/on-demand.ts'
@@ -83,8 +82,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       store: shown, agreed: concealing(peer.agreed, dataKey), resources, clock, random, metrics, kubelets: access, logger, mainWaitedMs: mainThreadWait(),
       ids: { uid: () => randomUUID(), suffix: (length) => nameSuffix(random.integer.bind(random), length) },
       tokenKeys: () => peer.keys.tokenVerifiers(), signToken: (keyId, input) => peer.signing.token(keyId, input), proxyCertificate: () => access.frontProxy(), isMember: (certificate) => isMember(store, certificate), judgePerson: judgeOfPeople(store, () => peer.keys.formerAuthorities()),
-      isGuest: (node) => readPeerNamed(store, node)?.role === 'guest',
-      isFollower: (node) => isFollower(readPeerNamed(store, node)),
+      ...nodeTrust(() => peer.peers()),
       images: uploads.answer,
       release: agreedRelease(store),
       featureLevel: () => agreedLevel(store),

@@ -192,13 +192,6 @@ function recordIn(row: StoredValue | undefined): PeerRecord | undefined {
 /** The member of this id. */
 export const readPeer = (store: Pick<StateReader, 'get'>, peer: string): PeerRecord | undefined => recordIn(store.get(peerKeyOf(peer)))
 
-/** The member of this name. Guests do not keep the rows by which it is found. */
-export function readPeerNamed(store: Pick<StateReader, 'get'>, name: string): PeerRecord | undefined {
-  const row = store.get(nameKeyOf(name))
-  // The id stands there as a JSON string, and has nothing that is escaped.
-  return row === undefined ? undefined : readPeer(store, new TextDecoder().decode(row.value).slice(1, -1))
-}
-
 /** All peers of the agreed table, by name. */
 export function readPeers(store: StateReader): readonly PeerRecord[] {
   const records = store.range(peersPrefix).items.map(recordIn)

@@ -7,7 +7,7 @@ import { deleteInvitation, invite, listInvitations, manageTimeoutMs } from '../.
 import type { RemovalDeps } from '../../peer/joining/removal.ts'
 import { changeTrust } from '../../peer/joining/trust-change.ts'
 import type { Peer } from '../../peer/peer.ts'
-import { readPeerNamed } from '../../peer/records.ts'
+import { readPeers } from '../../peer/records.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import { levelLookMs, newClusterLevelMs } from '../limits.ts'
 import { type ControlRoutes } from './control-server.ts'
@@ -49,7 +49,7 @@ export function trustRoutes({ peer, manage, holders }: TrustParts): ControlRoute
         const isDone = !trusted && argument === peer.identity.file.name && peer.role.confirmed === 'guest'
         if (!isDone || !noAgreement.is(error)) throw error
       })
-      return isFollower(readPeerNamed(manage.store, argument)) ? { follows: true } : undefined
+      return isFollower(readPeers(manage.store).find(({ name }) => name === argument)) ? { follows: true } : undefined
     },
   }
 }

@@ -1,4 +1,4 @@
-// Real peers, of which two hold the state: further ones join as followers, and take the place of one that is lost.
+// Real peers, of which three hold the state: further ones join as followers, and take the place of one that is lost.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { X509Certificate } from 'node:crypto'
 import { silentLogger } from '../../../../node/base/logger.ts'
@@ -7,7 +7,7 @@ import { askedBy, createCsr } from '../../../../node/identity/certificates.ts'
 import { placeOfTrusted } from '../../../../node/peer/holders/places.ts'
 import { Succession } from '../../../../node/peer/holders/succession.ts'
 import { joinCluster } from '../../../../node/peer/joining/join.ts'
-import { dataKeyKeyOf, readPeerNamed } from '../../../../node/peer/records.ts'
+import { dataKeyKeyOf, readPeers } from '../../../../node/peer/records.ts'
 import { agreedLevel } from '../../../../node/peer/writes/feature-levels.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { required } from '../../../../protocol/base/assert.ts'
@@ -25,7 +25,7 @@ describe('peer / holders / succession', function () {
   const newcomers = ['bee', 'cat', 'dog']
   after(() => cluster.end())
 
-  const record = (name: string) => required(readPeerNamed(cluster.get('ant').store, name), name)
+  const record = (name: string) => required(readPeers(cluster.get('ant').store).find((one) => one.name === name), name)
   const named = (role: StoredRole): readonly string[] => newcomers.filter((name) => storedRole(record(name)) === role)
   const hasKey = (name: string): boolean => cluster.get('ant').store.get(dataKeyKeyOf(record(name).peer)) !== undefined
 
