@@ -7,9 +7,10 @@ import type { Condition } from '../../protocol/message/transaction.ts'
 import { every, type Timer } from '../base/clock.ts'
 import type { UpgradeStatus } from '../base/control.ts'
 import type { Startable } from '../base/lifecycle.ts'
+import { fewMachines } from '../base/many.ts'
 import type { Client } from '../client/client.ts'
 import { noAgreement } from '../peer/errors.ts'
-import { parseObject, peerKeyOf, putJson, unchanged, upgradeKey, upgradeReportKeyOf } from '../peer/records.ts'
+import { parseObject, peerKeyOf, peersPrefix, putJson, unchanged, upgradeKey, upgradeReportKeyOf } from '../peer/records.ts'
 import { looksWithoutWish, upgradeCommitMs, upgradeLookMs } from './limits.ts'
 import type { Machine } from './machines.ts'
 import { otherProcessors, owes, planUpgrade, standing } from './plan.ts'
@@ -65,7 +66,9 @@ export class Upgrader implements Startable {
   #isQuiet(): boolean {
     const { store } = this.#deps
     const wish = readShortWish(store)
-    const isAtRest = wish === undefined || (wish.inBatches === true && wish.reached && wish.turn === undefined)
+    // The cluster may have grown since the wish.
+    const isLarge = wish?.inBatches === true || store.count(peersPrefix) > fewMachines
+    const isAtRest = wish === undefined || (isLarge && wish.reached && wish.turn === undefined)
     const { turn, isSeveral } = readReboots(store)
     return isAtRest && (turn === undefined || isSeveral === true)
   }

@@ -42,6 +42,14 @@ describe('upgrade / batches', function () {
     deepEqual([...new Set(sizesOf(fleet))], [1])
   })
 
+  it('the followers of a cluster that is too small for batches are upgraded one at a time, and reboot so', async () => {
+    const fleet = new PlayedFleet(8, 4)
+    await fleet.upgrade()
+    await fleet.reboot()
+    deepEqual(namesOf(fleet, ({ runs, boots }) => runs !== 'new' || boots !== 1), [])
+    deepEqual([...new Set(sizesOf(fleet))], [1])
+  })
+
   it('one late failure is passed over and named; a machine that is off gets the version when it returns', async () => {
     const fleet = broken(new PlayedFleet(count, holders), 55)
     const off = fleet.machines[20]
