@@ -81,10 +81,11 @@ export class Survivors {
     }
   }
 
-  /** Asks all other agreed peers at once how they stand. */
+  /** Asks all other agreed peers that have a log at once how they stand. */
   look(): Promise<readonly Looked[]> {
     const { peers, identity } = this.#deps
-    return Promise.all(peers().filter((record) => record.peer !== identity().key.peerId).map((record) => this.#lookAt(record)))
+    const others = peers().filter(({ peer, role }) => role !== 'guest' && peer !== identity().key.peerId)
+    return Promise.all(others.map((record) => this.#lookAt(record)))
   }
 
   /** Whom `examine` would ask now. */

@@ -69,4 +69,14 @@ describe('peer / recovery / survivors', () => {
     equal((await machine(ant, 'peer', false, { ask: () => Promise.resolve({ frame: encodeSight(liar) }) }).plan()).chosen.peer, ant.peerId)
     await rejects(machine(gnu, 'guest', false).plan(), recoveryImpossible.is)
   })
+
+  it('a recovery asks no machine without a log, of which there may be a thousand', async () => {
+    const asked: string[] = []
+    const ask: SurvivorsDeps['ask'] = (peer) => {
+      asked.push(peer)
+      return Promise.resolve({ why: 'nobody' })
+    }
+    await machine(ant, 'peer', false, { ask }).plan()
+    deepStrictEqual(asked, [])
+  })
 })
