@@ -23,6 +23,7 @@ export interface HoldersView {
   readonly limit: number
   /** Whether the last step is long ago. */
   readonly isSettled: boolean
+  readonly isUpgrading: boolean
 }
 
 /** A follower that is to hold the state, a holder that is to follow, or both at once. */
@@ -39,6 +40,9 @@ export function planHolders(view: HoldersView): HoldersStep | undefined {
   if (followers.length === 0) return undefined
   const kept = holders.filter(({ presence }) => presence !== 'lost')
   const spare = holders.filter(({ record }) => !view.busy.has(record.peer))
+  // A holder on which the new version fails looks lost, and must still be a holder when that is judged. Its successor might be in its own turn.
+  const liveSpares = spare.filter(({ presence }) => presence === 'alive').length
+  if (view.isUpgrading && liveSpares >= view.limit / 2) return undefined
   const lost = spare.find(({ presence }) => presence === 'lost')?.record
   const promote = successor(followers, kept)?.record
   if (kept.length >= view.limit) return lost === undefined ? betterSpread(view, promote, holders, spare) : { demote: lost, why: 'a holder is lost' }
@@ -46,7 +50,7 @@ export function planHolders(view: HoldersView): HoldersStep | undefined {
   if (holders.length < view.limit) return { promote, why: 'a place is free' }
   if (lost !== undefined) return { promote, demote: lost, why: 'a holder is lost' }
   // The lost one still votes. It keeps its place until another does, and only if there is no other must one be added for that.
-  return spare.some(({ presence }) => presence === 'alive') ? undefined : { promote, why: 'a holder is lost' }
+  return liveSpares > 0 ? undefined : { promote, why: 'a holder is lost' }
 }
 
 const areHidden = (holders: readonly Candidate[]): boolean => !holders.some(({ record }) => hasPublicAddress(record))
@@ -85,7 +89,7 @@ function successor(followers: readonly Candidate[], holders: readonly Candidate[
 
 /** While all is well, the follower takes the place of a holder that sleeps, or whose zone has two more; of any, if it alone has a public address. */
 function betterSpread(view: HoldersView, promote: PeerRecord | undefined, holders: readonly Candidate[], spare: readonly Candidate[]): HoldersStep | undefined {
-  if (promote === undefined || sleeps(promote) || !view.isSettled) return undefined
+  if (promote === undefined || sleeps(promote) || !view.isSettled || view.isUpgrading) return undefined
   if (holders.some(({ presence, record }) => presence !== 'alive' && !sleeps(record))) return undefined
   const crowd = crowds(holders)
   const isCrowded = (record: PeerRecord): boolean => crowd(record) >= crowd(promote) + 2 && (hasPublicAddress(promote) || !hasPublicAddress(record))

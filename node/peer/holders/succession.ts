@@ -83,8 +83,8 @@ export class Succession implements Startable {
       members: readPeers(store).map((record) => ({ record, presence: this.#presence(seen.get(record.peer)), ...fitness(record.name) })),
       busy: new Set([...voters, ...learners, ...status.assignments.map((assignment) => assignment.peer)]),
       limit: this.#options.holders,
-      // An upgrade restarts enough machines.
-      isSettled: clock.bootMs() - this.#changedMs >= holdersSettleMs && !isUpgrading(store),
+      isSettled: clock.bootMs() - this.#changedMs >= holdersSettleMs,
+      isUpgrading: isUpgrading(store),
     })
   }
 

@@ -17,7 +17,7 @@ function machine(name: string, role: StoredRole, { zone = '', sleeps = false, ho
 
 const holder = (name: string, about?: About): Candidate => machine(name, 'peer', about)
 const follower = (name: string, about?: About): Candidate => machine(name, 'follower', about)
-const viewOf = (members: readonly Candidate[], more: Partial<HoldersView> = {}): HoldersView => ({ members, busy: new Set(['a']), limit: 3, isSettled: true, ...more })
+const viewOf = (members: readonly Candidate[], more: Partial<HoldersView> = {}): HoldersView => ({ members, busy: new Set(['a']), limit: 3, isSettled: true, isUpgrading: false, ...more })
 
 /** `+promoted -demoted`. */
 function step(members: readonly Candidate[], more?: Partial<HoldersView>): string {
@@ -50,6 +50,13 @@ describe('peer / holders / plan', () => {
     equal(step([a, b, lost, x, follower('y')], { busy }), '+x')
     equal(step([a, b, lost, holder('x'), follower('y')], { busy }), '')
     equal(step([a, b, lost, holder('x'), follower('y')], { busy: new Set(['a', 'b', 'x']) }), '-c')
+  })
+
+  it('an upgrade has the holders stay as they are, until few are left', () => {
+    const upgrade = { isUpgrading: true, limit: 4 }
+    equal(step([a, b, lost, holder('d'), x], upgrade), '')
+    equal(step([a, b, c, holder('d'), follower('far', { zone: 'far' })], upgrade), '')
+    equal(step([a, b, lost, holder('d', { presence: 'away' }), x], upgrade), '+x -c')
   })
 
   it('keeps holders beyond the limit while they live', () => {
