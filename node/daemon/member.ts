@@ -12,6 +12,7 @@ import { horizontalPodAutoscalers, nodes, services } from '../client/resource-ty
 import { authenticatedGroup, mastersGroup, nodesGroup } from '../identity/users.ts'
 import { DataDirectory } from '../peer/data-directory.ts'
 import type { Peer } from '../peer/peer.ts'
+import { formerHolders } from '../peer/holders/places.ts'
 import { Succession } from '../peer/holders/succession.ts'
 import { judgeOfPeople } from '../peer/keys/issued.ts'
 import { giveVoteUp, type RemovalDeps, removeSelf } from '../peer/joining/removal.ts'
@@ -91,6 +92,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
         directory: new DataDirectory(options.dataDirectory).audit,
         self: name,
         peers: () => peer.peers().filter(({ role }) => role === 'peer').map((one) => one.name),
+        formerPeers: () => formerHolders(store),
         endpoint: (other) => access.apiEndpoint(other, options.apiPort),
       },
       views: { '/shoal/peers': () => Promise.resolve(views.read()), '/shoal/autoscalers': () => Promise.resolve(history?.read() ?? {}) },

@@ -66,6 +66,8 @@ export class ApiFixture {
   readonly idleWorks = new Set<string>()
   /** The other full peers, each with the way to its API. */
   readonly otherPeers = new Map<string, KubeletEndpoint | undefined>()
+  /** Followers that have held the state. */
+  formerPeers: readonly string[] = []
   /** Nodes of guests. */
   readonly guests = new Set<string>()
 
@@ -81,7 +83,10 @@ export class ApiFixture {
       release: () => this.release,
       featureLevel: () => this.featureLevel,
       isWorking: (work) => !this.idleWorks.has(work),
-      audit: { directory: join(this.directory, 'audit'), self: name, peers: () => [name, ...this.otherPeers.keys()], endpoint: (peer) => this.otherPeers.get(peer) },
+      audit: {
+        directory: join(this.directory, 'audit'), self: name, endpoint: (peer) => this.otherPeers.get(peer),
+        peers: () => [name, ...this.otherPeers.keys()], formerPeers: () => this.formerPeers,
+      },
       views: Object.fromEntries(Object.entries(views).map(([path, view]) => [path, () => Promise.resolve(view())])),
     }, {
       addresses: ['127.0.0.1'], port: 0, serverAddress: '127.0.0.1:6443', defaultTolerationSeconds: 300, ranges,

@@ -20,7 +20,9 @@ export interface AuditPlace {
   readonly self: string
   /** The names of all full peers. */
   readonly peers: () => readonly string[]
-  /** The API of one of them, with this machine's certificate. */
+  /** The names of the followers that were full peers. They keep their files, and have no API that could answer from them. */
+  readonly formerPeers: () => readonly string[]
+  /** The API of a full peer, with this machine's certificate. */
   readonly endpoint: (peer: string) => KubeletEndpoint | undefined
 }
 
@@ -65,7 +67,7 @@ function otherLog(at: KubeletEndpoint, call: Call): Promise<Answer> {
 export async function answerAudit(place: AuditPlace, files: LogFiles, call: Call): Promise<Answer> {
   if (call.method !== 'GET') throw methodNotAllowed()
   const peer = call.path.slice(teamPaths.audit.length + 1)
-  if (peer === '') return { kind: 'value', code: 200, value: { peers: place.peers().toSorted() } }
+  if (peer === '') return { kind: 'value', code: 200, value: { peers: place.peers().toSorted(), formerPeers: place.formerPeers() } }
   if (peer === place.self) return { kind: 'value', code: 200, value: await ownLog(files, call.query) }
   if (!place.peers().includes(peer)) throw notFound({ group: '', resource: 'peers' }, peer)
   const at = place.endpoint(peer)

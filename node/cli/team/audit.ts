@@ -1,5 +1,6 @@
 // `shoal audit`: switches the audit log on and off, and reads it from all peers.
 import { delay } from '../../base/clock.ts'
+import { someOf } from '../../base/many.ts'
 import { stringsIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { type AuditFilter, auditFilterFields } from '../../objects/team/audit-filter.ts'
@@ -18,7 +19,9 @@ const { name: settingName, file: fileKey, megabytes: sizeKey } = auditSetting
 const usualTail = 50
 const followEveryMs = 1_000
 
-const askPeers = async ({ transport }: Connection): Promise<readonly string[]> => stringsIn(await askNewPath(transport, teamPaths.audit, 'audit log'), 'peers')
+/** Which machines keep a log. */
+const askKeepers = ({ transport }: Connection): ReturnType<typeof askNewPath> => askNewPath(transport, teamPaths.audit, 'audit log')
+const askPeers = async (connection: Connection): Promise<readonly string[]> => stringsIn(await askKeepers(connection), 'peers')
 
 /** Puts a policy into force: that of the file, else the present one, else the usual one. */
 export async function setUpAudit(context: CliContext, connection: Connection, file: string | undefined, flags: Flags): Promise<void> {
@@ -48,6 +51,9 @@ function filterOf(flags: Flags, nowMs: number): AuditFilter {
   const times = ['since', 'until'].flatMap((flag) => (typeof flags[flag] === 'string' ? [[flag, String(pastTime(flags[flag], nowMs, flag))] as const] : []))
   return { ...Object.fromEntries([...values, ...times]), ...(flags['failed'] === true ? { failed: 'true' } : {}) }
 }
+
+const formerText = (names: readonly string[]): string =>
+  `${someOf(names)} held the state earlier. What was recorded then is not shown here: it lies in /var/lib/shoal/audit on each of them`
 
 const missingText = ({ name, failure }: PeerLog): string => `${name} did not answer, so events of that peer are missing: ${failure}`
 
@@ -82,7 +88,8 @@ export async function showAuditLog(context: CliContext, connection: Connection, 
   const filter = filterOf(flags, nowMs)
   const tail = flags['tail'] === undefined && filter.since !== undefined ? undefined : integerFlag(flags, 'tail', usualTail, 0, 100_000)
   const logOf = (name: string): PeerLog => new PeerLog(connection.transport, name, filter)
-  const logs = (await askPeers(connection)).map(logOf)
+  const keepers = await askKeepers(connection)
+  const logs = stringsIn(keepers, 'peers').map(logOf)
   let printed = 0
   const print = (event: JsonObject): void => {
     if (printed++ === 0 && flags['json'] !== true) context.out(auditHeading)
@@ -91,6 +98,8 @@ export async function showAuditLog(context: CliContext, connection: Connection, 
   for await (const event of tail === undefined ? mergedByTime(logs) : await lastByTime(logs, tail, nowMs)) print(event)
   const missing = logs.filter(({ failure }) => failure !== undefined)
   for (const log of missing) context.err(missingText(log))
+  const former = stringsIn(keepers, 'formerPeers')
+  if (former.length > 0) context.err(formerText(former))
   if (flags['follow'] === true) await follow(context, connection, logs, logOf, print)
   if (printed === 0) context.err('No event matches. `shoal audit policy` shows whether requests are recorded, and which.')
   return missing.length === 0

@@ -1,6 +1,6 @@
 // Whether a machine that is trusted from now on holds the state or follows, and the writes that give a member another role. Pure but for its reads.
 import type { PeerId } from '../../../protocol/base/ids.ts'
-import type { StoredRole } from '../../../protocol/base/roles.ts'
+import { isFollower, peerRole, type StoredRole } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import { sizeLevel } from '../../../protocol/message/limits.ts'
 import type { Condition, Write } from '../../../protocol/message/transaction.ts'
@@ -34,6 +34,13 @@ export function roleWrites(store: StateReader, keys: Pick<ClusterKeys, 'dataKeyF
   const key = peerKeyOf(peer)
   const dataKey: Write | undefined = role === 'peer' ? keys.dataKeyFor(peer) : { kind: 'delete', key: dataKeyKeyOf(peer) }
   // The record as it is stored: a newer version may have put more into it than this one reads.
-  const record = { ...parseObject(store.get(key)?.value), role, leaving: undefined }
-  return dataKey === undefined ? undefined : [putJson(key, record), dataKey]
+  const stored = parseObject(store.get(key)?.value)
+  const hasHeld = role === 'follower' && peerRole(stored?.['role']) === 'peer' ? true : undefined
+  return dataKey === undefined ? undefined : [putJson(key, { ...stored, role, leaving: undefined, hasHeld }), dataKey]
+}
+
+/** The names of the followers that have held the state. */
+export function formerHolders(store: StateReader): readonly string[] {
+  const hasHeld = ({ peer }: PeerRecord): boolean => parseObject(store.get(peerKeyOf(peer))?.value)?.['hasHeld'] === true
+  return readPeers(store).filter((record) => isFollower(record) && hasHeld(record)).map(({ name }) => name)
 }

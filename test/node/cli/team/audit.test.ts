@@ -114,6 +114,13 @@ describe('cli / team / audit', () => {
     }
   })
 
+  it('names the followers whose events it does not show', async () => {
+    bench.api.formerPeers = ['shop']
+    const { status, err } = await bench.run(['audit', 'log'])
+    bench.api.formerPeers = []
+    deepEqual([status, err.map((line) => line.split('.')[0])], [0, ['shop held the state earlier']])
+  })
+
   it('is read only by who may, and can be read after it was switched off', async () => {
     equal((await bench.api.http('GET', '/shoal/audit/test', { as: await bench.api.user('eve', []) })).status, 403)
     await bench.shoal('audit', 'off')

@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { createPrivateKeyPem } from '../../../../node/identity/ca.ts'
 import { askedBy, createCsr } from '../../../../node/identity/certificates.ts'
-import { placeOfTrusted } from '../../../../node/peer/holders/places.ts'
+import { formerHolders, placeOfTrusted } from '../../../../node/peer/holders/places.ts'
 import { Succession } from '../../../../node/peer/holders/succession.ts'
 import { joinCluster } from '../../../../node/peer/joining/join.ts'
 import { dataKeyKeyOf, readPeers } from '../../../../node/peer/records.ts'
@@ -59,6 +59,7 @@ describe('peer / holders / succession', function () {
     await cluster.trust(name, true, 'ant')
     await runsAs(name, 'follower')
     equal(hasKey(name), false)
+    deepEqual(formerHolders(cluster.get('ant').store), [])
   })
 
   it('it takes the place of a lost holder, which comes back as a follower', async () => {
@@ -73,7 +74,7 @@ describe('peer / holders / succession', function () {
       await succession.look()
       return record(successor).role === 'peer'
     }, 60_000)
-    deepEqual([named('follower'), hasKey(lost)], [[lost], false])
+    deepEqual([named('follower'), formerHolders(store), hasKey(lost)], [[lost], [lost], false])
     await runsAs(successor, 'peer')
     await eventually('the key of Secrets', () => cluster.get(successor).peer.keys.dataKey() !== undefined, 30_000)
     await cluster.start(lost)
