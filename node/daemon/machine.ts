@@ -159,6 +159,7 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
       undoReach: { nodes: () => access.nodes(), journalSinceMs: () => journal.reach().oldestMs },
       serveCopies: async (asked, exchange) => (await copying.station()).desk.answer(asked, exchange),
       serveCommand: api.serveCommand,
+      machines: () => nodeCache.size,
       networkReady: () => network.ready(),
       place: () => location.nodePlace(),
       isShuttingDown: () => shutdown.isUnderWay,
