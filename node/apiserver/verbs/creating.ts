@@ -80,33 +80,43 @@ function existing(rest: Rest, definition: ResourceDefinition, namespace: string,
 }
 
 async function attemptCreate(rest: Rest, call: Call, creation: Creation, prepared: JsonObject): Promise<Answer | 'exists'> {
+  const { storage } = rest
+  const { definition } = creation
+  const write = () => writeNew(rest, call, creation, prepared)
+  for (let attempt = 0; attempt < maxWriteAttempts; attempt++) {
+    // Those that have lost the race for a unique value, as Nodes for a range, would all choose the same next one. So they take turns.
+    const takesTurn = attempt > 0 && definition.allocate !== undefined
+    const answer = await (takesTurn ? storage.inOrder(storage.prefix(definition, ''), write) : write())
+    if (answer !== 'again') return answer
+  }
+  throw modified(definition, metadataText(prepared, 'name'))
+}
+
+async function writeNew(rest: Rest, call: Call, creation: Creation, prepared: JsonObject): Promise<Answer | 'exists' | 'again'> {
   const { definition, namespace, options, said: warnings } = creation
   const name = metadataText(prepared, 'name')
   const key = rest.storage.key(definition, namespace, name)
-  for (let attempt = 0; attempt < maxWriteAttempts; attempt++) {
-    const object = allocate(rest, definition, prepared, undefined)
-    const claim = { definition, namespace, object, old: undefined }
-    if (options.dryRun) {
-      await checkQuotas(rest, claim)
-      // No transaction will tell, and this copy may be old.
-      await rest.storage.fresh()
-      if (rest.storage.store.get(key) !== undefined) return 'exists'
-      return { kind: 'value', code: 201, value: object, definition, warnings }
-    }
-    const taken = allocationChanges(definition, key, undefined, object, () => 'again')
-    const put = await putConverted(rest, key, definition, object)
-    let exists = false
-    const absent: Guard = { condition: { kind: 'absent', key }, refused: () => { exists = true; return modified(definition, name) } }
-    const guards = [...fenceGuards(call.fence), ...namespaceGuards(rest, definition, namespace, name), absent, ...taken.guards]
-    try {
-      const revision = await commitWithinQuotas(rest, claim, guards, [put, ...taken.writes], call)
-      if (revision !== 'again') return { kind: 'object', code: 201, definition, bytes: put.value, revision, warnings }
-    } catch (error) {
-      if (exists) return 'exists'
-      throw error
-    }
+  const object = allocate(rest, definition, prepared, undefined)
+  const claim = { definition, namespace, object, old: undefined }
+  if (options.dryRun) {
+    await checkQuotas(rest, claim)
+    // No transaction will tell, and this copy may be old.
+    await rest.storage.fresh()
+    if (rest.storage.store.get(key) !== undefined) return 'exists'
+    return { kind: 'value', code: 201, value: object, definition, warnings }
   }
-  throw modified(definition, name)
+  const taken = allocationChanges(definition, key, undefined, object, () => 'again')
+  const put = await putConverted(rest, key, definition, object)
+  let exists = false
+  const absent: Guard = { condition: { kind: 'absent', key }, refused: () => { exists = true; return modified(definition, name) } }
+  const guards = [...fenceGuards(call.fence), ...namespaceGuards(rest, definition, namespace, name), absent, ...taken.guards]
+  try {
+    const revision = await commitWithinQuotas(rest, claim, guards, [put, ...taken.writes], call)
+    return revision === 'again' ? 'again' : { kind: 'object', code: 201, definition, bytes: put.value, revision, warnings }
+  } catch (error) {
+    if (exists) return 'exists'
+    throw error
+  }
 }
 
 /** Fills missing unique values; what cannot be had is an invalid field. */

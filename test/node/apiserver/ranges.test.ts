@@ -1,9 +1,10 @@
 // An API server of a cluster with ranges of its own: what it gives out, what it refuses, and which range of Pods a guest may take.
-import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import type { Transport } from '../../../node/client/types.ts'
 import { numberIn, objectsIn, stringIn, stringsIn } from '../../../node/objects/access.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
 import { apiAddressOf, dnsAddressOf } from '../../../node/objects/services/fixed-addresses.ts'
+import { endOfTurn } from '../../../node/platform/turn.ts'
 import { ApiFixture } from '../../support/api-fixture.ts'
 
 const ranges = { pods: '172.24.4.0/22', services: '172.20.9.0/24', nodePorts: { first: 20_000, last: 20_009 } }
@@ -40,6 +41,22 @@ describe('apiserver / ranges', function () {
     await rejects(make('172.20.9.7'), /must not overlap the network of Services, 172\.20\.9\.0\/24/)
     await make('10.244.0.0/28')
     await make('10.96.0.0/28')
+  })
+
+  it('Nodes that are made at the same moment all get one, and few have to choose again', async () => {
+    const large = await ApiFixture.start()
+    const { agreed } = large
+    const commit = agreed.commit.bind(agreed)
+    agreed.commit = (transaction) => endOfTurn().then(() => commit(transaction))
+    const names = Array.from({ length: 40 }, (_, number) => `n${number}`)
+    const before = agreed.commits
+    try {
+      const made = await Promise.all(names.map((name) => send('POST', nodes, { metadata: { name } }, large.transport())))
+      equal(new Set(made.map((node) => stringIn(node, 'spec', 'podCIDR'))).size, names.length)
+      ok(agreed.commits - before <= 2 * names.length)
+    } finally {
+      await large.stop()
+    }
   })
 
   it('each Node gets a /24 until none is left', async () => {
