@@ -65,6 +65,8 @@ class Watcher implements WatchFrames {
   #told = 0
   #reached = 0
   #due: 'bookmark' | 'end' | undefined
+  /** Its kind is served no more: it ends once it has told what happened until then, such as the deletions of the last objects. */
+  #isUnserved = false
   #wake: (() => void) | undefined
 
   constructor(deps: Rest, call: Call, definition: ResourceDefinition, options: ListOptions, namespace: string) {
@@ -169,7 +171,7 @@ class Watcher implements WatchFrames {
       if (frame !== undefined) return frame
       if (this.#due !== undefined) return this.#dueFrame(watch)
       this.#batch = watch.take()
-      if (this.#batch === undefined) break
+      if (this.#batch === undefined) return this.#isUnserved ? void this.close() : undefined
       this.#told = 0
       if (this.#definition.storedAs?.conversion !== undefined) this.#step(this.#converted(this.#batch))
     }
@@ -181,7 +183,10 @@ class Watcher implements WatchFrames {
     const watch = storage.store.watch(this.#toWatch.prefix, this.#reached, this.#toWatch.only)
     const end = (): void => this.#ring('end')
     this.#wakes = startWakes(clock, { lifeMs: this.#lifeMs(), bookmarks: this.#bookmarks, bookmark: () => this.#ring('bookmark'), end })
-    this.#definitions = this.#untilUnserved(end)
+    this.#definitions = this.#untilUnserved(() => {
+      this.#isUnserved = true
+      this.#tell()
+    })
     return watch
   }
 

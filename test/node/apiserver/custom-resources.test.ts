@@ -64,4 +64,24 @@ describe('apiserver / custom resources', () => {
     deepEqual(types, ['ADDED'])
   })
 
+  it('a watcher that is slow still hears what happened before the definition went', async () => {
+    const definition = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gadgets.facts.example.com'
+    const names = { plural: 'gadgets', singular: 'gadget', kind: 'Gadget', listKind: 'GadgetList' }
+    const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }]
+    const spec = { group: 'facts.example.com', scope: 'Namespaced', names, versions }
+    await establish(fixture, { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', metadata: { name: 'gadgets.facts.example.com' }, spec })
+    const path = root.replace('widgets', 'gadgets')
+    const transport = fixture.transport()
+    const resourceVersion = String(fixture.agreed.store.revision())
+    await transport.send({ method: 'POST', path, body: { apiVersion: 'facts.example.com/v1', kind: 'Gadget', metadata: { name: 'only' } } })
+    const types: string[] = []
+    for await (const { type } of transport.watch({ method: 'GET', path, query: { resourceVersion } }, new AbortController().signal)) {
+      if (types.push(type) > 1) continue
+      await transport.send({ method: 'DELETE', path: `${path}/only` })
+      await transport.send({ method: 'DELETE', path: definition })
+      await transport.send({ method: 'PATCH', path: definition, contentType: 'application/merge-patch+json', body: { metadata: { finalizers: null } } })
+    }
+    deepEqual(types, ['ADDED', 'DELETED'])
+  })
+
   /** Sends the steps; answers what compares them. */})
