@@ -154,7 +154,7 @@ export function selectsAll(selection: Selection): boolean {
 }
 
 /** Fields that lie in stored bytes as selectors see them, with their own names. */
-const plainFields = new Map([['metadata.name', 'name'], ['spec.nodeName', 'nodeName']])
+const plainFields = new Map([['metadata.name', 'name'], ['spec.nodeName', 'nodeName'], ['status.phase', 'phase']])
 
 /** Makes a test whether a stored object is selected. Most of those that are not are told by their bytes, and are never decoded. */
 export function storedSelector(selection: Selection, definition: ResourceDefinition, storage: Storage): (stored: Pick<StoredValue, 'value' | 'revision'>) => boolean {
