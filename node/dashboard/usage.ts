@@ -52,9 +52,11 @@ export const keyOf = ({ metadata: { name, namespace = '' } }: Item): string => `
 export function useUsage(resource: 'pods' | 'nodes', namespace = '', selector: string | null = ''): ReadonlyMap<string, Use> {
   const [found, set] = useState<ReadonlyMap<string, Use>>(new Map())
   useEffect(() => {
+    // What was measured earlier would stand there for ever.
+    if (selector === null) return set(new Map())
     const stop = new AbortController()
     const ask = (): void => {
-      if (document.hidden || selector === null) return
+      if (document.hidden) return
       const query = selector === '' ? '' : `?labelSelector=${encodeURIComponent(selector)}`
       const within = namespace === '' ? '' : `/namespaces/${encodeURIComponent(namespace)}`
       read<{ readonly items: readonly Measured[] }>(`/apis/metrics.k8s.io/v1beta1${within}/${resource}${query}`, stop.signal)
