@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { required } from '../../../../protocol/base/assert.ts'
 import { type BenchCluster, secondsUntil } from '../../cluster.ts'
-import { type Figure, median, ratio, shown } from '../../figures.ts'
+import { count, type Figure, median, ratio, shown } from '../../figures.ts'
 
 const bound = 1.25
 /** As in `bench idle`: a daemon has given back by then what starting has used. */
@@ -46,7 +46,9 @@ export class FollowerMemory {
     const { local } = this.#cluster
     await local.startMachine(this.#follower)
     const serves = async (): Promise<boolean> => (await local.daemonState(this.#follower)).state === 'member'
-    if (Number.isNaN(await secondsUntil(performance.now(), startMostSeconds, serves, 1_000))) throw new Error('the follower does not come up')
+    const seconds = await secondsUntil(performance.now(), startMostSeconds, serves, 1_000)
+    // A miss and no error: the other rows of this cluster have taken long.
+    if (Number.isNaN(seconds)) return [count(`${what}: followers that do not come up`, 1, '', { atMost: 0 })]
     await wait(this.#settleMs)
     const followerMiB = await residentMiB(this.#cluster, this.#follower)
     return [

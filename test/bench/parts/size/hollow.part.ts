@@ -63,7 +63,8 @@ async function grow(cluster: HollowCluster, client: Client, machines: number): P
   const first = await revision()
   const filling = await step(cluster, `${podCount} Pods are made`, async () => {
     await createPods(cluster.clients, podCount, machines)
-    await until('all Pods run', async () => (await client.resource(pods).list({ fieldSelector: 'status.phase!=Running', limit: 1 })).items.length === 0)
+    // For `!=Running` the peer would decode all Pods in one go.
+    await until('all Pods run', async () => (await client.resource(pods).list({ fieldSelector: 'status.phase=Pending', limit: 1 })).items.length === 0)
     const services = await createServices(client, podCount)
     await until('all Services have endpoints', async () => (await client.resource(endpointSlices).list()).items.length >= services)
   })
@@ -108,6 +109,9 @@ await runPart(async ({ quick, machines }) => {
   process.once('SIGINT', () => interrupted.reject(new Error('interrupted')))
   try {
     return await Promise.race([measure(cluster, machines ?? shape.machines, shape.loadSeconds), interrupted.promise])
+  } catch (error) {
+    process.stderr.write(`the last warnings of the hollow machines:\n${cluster.lastWarnings()}\n`)
+    throw error
   } finally {
     await cluster.close()
   }

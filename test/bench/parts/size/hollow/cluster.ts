@@ -2,7 +2,7 @@
 // peers' router and takes the machines' addresses as its own. A fourth whole machine follows, and is off until its memory is measured.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { required } from '../../../../../protocol/base/assert.ts'
 import { controlRequest } from '../../../../../node/cli/control-client.ts'
@@ -17,6 +17,7 @@ import { hollowNetwork } from './objects.ts'
 
 const machinesPerHost = 250
 const tickMs = 10
+const shownLogBytes = 8_000
 /** As in the machines of `shoal up`. */
 const daemonNice = -10
 /** No hollow machine could have a device of WireGuard. The range has a /24 for 4,096 Nodes. */
@@ -76,6 +77,11 @@ export class HollowCluster {
     return join(this.#root, 'machines.log')
   }
 
+  /** The end of that file, which goes with the cluster. */
+  lastWarnings(): string {
+    return existsSync(this.logFile) ? readFileSync(this.logFile, 'utf8').slice(-shownLogBytes) : ''
+  }
+
   /** So many machines join by an invitation; they do not run yet. */
   async join(machines: number): Promise<void> {
     const yard = required(yardPid(this.peers.home), 'the yard')
@@ -100,7 +106,7 @@ export class HollowCluster {
 
   #order(orderOf: (host: number) => HostOrder): Promise<readonly HostAnswer[]> {
     return Promise.all(this.#hosts.map((host, number) => new Promise<HostAnswer>((resolve, reject) => {
-      const ended = (): void => reject(new Error(`a process of hollow machines has ended:\n${readFileSync(this.logFile, 'utf8').slice(-2_000)}`))
+      const ended = (): void => reject(new Error('a process of hollow machines has ended'))
       if (!host.connected) return ended()
       host.once('exit', ended)
       host.once('message', (answer: HostAnswer) => {

@@ -40,7 +40,8 @@ async function insist(create: () => Promise<unknown>): Promise<void> {
       await create().catch(ifAlreadyExists(undefined))
       return
     } catch (error) {
-      if (!(error instanceof ApiError) || attempt === createAttempts) throw error
+      if (attempt === createAttempts) throw error
+      if (!(error instanceof ApiError)) process.stderr.write(`a create is sent again: ${String(error)}\n`)
       await sleep(1_000)
     }
   }
@@ -50,12 +51,14 @@ async function insist(create: () => Promise<unknown>): Promise<void> {
 export async function createPods(clients: readonly Client[], count: number, machines: number): Promise<void> {
   for (const name of new Set(range(count).map(namespaceOf))) await insist(() => turnOf(clients, 0).resource(namespaces).create({ metadata: { name } }))
   const slots = new Slots(createsAtOnce)
+  const startMs = performance.now()
   const pending = new Informer({ client: turnOf(clients, 0), clock: systemClock(), logger: silentLogger }, pods, { narrow: { fieldSelector: 'status.phase=Pending' } })
   const create = async (number: number): Promise<void> => {
     const hasRoom = (): Promise<boolean> => Promise.resolve(pending.cache.size < pendingMost)
     if (Number.isNaN(await secondsUntil(performance.now(), 4 * patienceSeconds, hasRoom, pendingLookMs))) throw new Error('the hollow machines report no Pods any more')
     const metadata = { name: `${appOf(number)}-${number}`, namespace: namespaceOf(number), labels: { app: appOf(number) } }
     await insist(() => turnOf(clients, number).resource(pods).create({ metadata, spec: { ...podSpec, nodeName: hollowName(number % machines) } }))
+    if ((number + 1) % podsPerNamespace === 0) process.stderr.write(`${number + 1} Pods after ${Math.round((performance.now() - startMs) / 1_000)} s\n`)
   }
   pending.start()
   await pending.whenSynced()
