@@ -200,7 +200,7 @@ class Engine implements PeerEngine {
     this.#nowMs = nowMs
     this.#raft.tick(nowMs, wallMs, restedMs, areProcessorsShort, roundTripMs)
     if (this.#raft.heartbeatMs === nowMs) this.#leases.sendGranted()
-    this.#roster.tick(nowMs, restedMs, !this.#raft.isLeader && this.#hearsLeader() ? this.#raft.members : nobody)
+    this.#roster.tick(nowMs, restedMs, !this.#raft.isLeader && this.#hearsLeader() ? this.#raft.members : nobody, this.#hasQuorum())
     this.#leader.tick(nowMs, readMs, { healthy: this.#healthy, full: this.#full })
     this.#spreading.tick(nowMs, roundTripMs)
     for (const [peer, message] of this.#leases.takeArrived()) this.#leaseAsked(peer, message)
@@ -373,6 +373,10 @@ class Engine implements PeerEngine {
     return this.#raft.isMember(this.#self) ? this.#raft.quorum : this.#nowMs - this.#hintHeardMs <= mirrorQuorumMs
   }
 
+  #hasQuorum(): boolean {
+    return this.#raft.quorum || this.#hearsLeader()
+  }
+
   #knownLeader(): PeerId | undefined {
     return this.#raft.leader ?? this.#hint?.peer
   }
@@ -439,7 +443,7 @@ class Engine implements PeerEngine {
       expired: this.#leader.expired(this.#nowMs),
       mayVote: raft.mayVote,
       leftBehind: raft.leftBehind,
-      quorum: this.#raft.quorum || this.#hearsLeader(),
+      quorum: this.#hasQuorum(),
     }
   }
 

@@ -88,8 +88,8 @@ export class Roster {
     return gone
   }
 
-  tick(nowMs: BootMs, restedMs: number, watched: ReadonlySet<PeerId>): void {
-    this.membership.tick(nowMs, restedMs, watched)
+  tick(nowMs: BootMs, restedMs: number, watched: ReadonlySet<PeerId>, hasQuorum = false): void {
+    this.membership.tick(nowMs, restedMs, watched, hasQuorum)
   }
 
   /** Takes what membership wants sent and told. */

@@ -109,6 +109,11 @@ class Membership implements MembershipMachine {
     this.#cachedMembers = undefined
   }
 
+  inherit({ peer, state, sinceMs }: Member): void {
+    const record = this.#table.get(peer)
+    if (record !== undefined && (state === 'dead' || state === 'left')) this.#move(record, state, record.incarnation, undefined, sinceMs)
+  }
+
   /** Somebody came or went, or is trusted no more. */
   #presentChanged(): void {
     this.#neighbours.changed()

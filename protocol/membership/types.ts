@@ -48,6 +48,8 @@ export interface MembershipOptions {
 export interface MembershipMachine {
   /** A peer admitted by the agreed log; starts alive. Known peers only get a newer hint. `isGuest`: its word counts for itself only. */
   admit(peer: PeerId, hint: AddressHint, nowMs: BootMs, isGuest?: boolean): void
+  /** One that was just admitted was seen so until now, by other means. If it was dead or had left, it stays so until it speaks. */
+  inherit(member: Member): void
   /** A peer removed by the agreed log. */
   remove(peer: PeerId): void
   step(from: PeerId, message: MembershipMessage, nowMs: BootMs): void

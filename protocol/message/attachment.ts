@@ -20,7 +20,7 @@ export interface MemberStates {
   readonly kind: 'memberStates'
   /** Of the heartbeat that it answers; 0 if it answers none. */
   readonly sequence: number
-  /** The holder misses at least half of all holders. */
+  /** The holder misses most holders, or half of them and the leader. */
   readonly isCutOff: boolean
   /** It has the changes after `from` and up to `to`. If `from` is 0, it has all members that are not alive instead. */
   readonly from: number

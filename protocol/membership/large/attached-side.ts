@@ -8,7 +8,8 @@ import type { ConnectionLoss, Member } from '../types.ts'
 import { type Placed, rankHolders } from './choice.ts'
 import type { SideDeps } from './holder-side.ts'
 import {
-  attachedHolders, avoidedMs, cutOffMs, heartbeatAgainMs, heartbeatLateMs, heartbeatMs, holderSilentMs, holderSilentRoundTrips, searchSlowMs, searchWidths,
+  attachedHolders, avoidedMs, cutOffMs, heartbeatAgainMs, heartbeatLateMs, heartbeatMs, holdersDeadMs, holderSilentMs, holderSilentRoundTrips,
+  searchSlowMs, searchWidths,
 } from './limits.ts'
 import { ToldStates } from './told-states.ts'
 
@@ -140,6 +141,7 @@ export class AttachedSide {
     this.#told.startOver()
     const { runMs } = this.#deps.time
     if (!wait.isCutOff && runMs - wait.sinceMs >= cutOffMs) this.#cutOff(wait, nowMs)
+    if (runMs - wait.sinceMs >= holdersDeadMs) this.#giveHoldersUp(nowMs)
     const width = this.#answeredMs === undefined ? undefined : searchWidths[wait.round]
     wait.round++
     wait.asked = this.#order().slice(0, width ?? 1)
@@ -154,6 +156,10 @@ export class AttachedSide {
     const zone = this.#members.find(({ peer }) => peer === this.#deps.self)?.zone
     const hasHolder = this.#members.some((member) => member.role === 'peer' && member.zone === zone)
     for (const member of this.#members) if (hasHolder || member.zone !== zone) this.#told.misses(member.peer, nowMs)
+  }
+
+  #giveHoldersUp(nowMs: BootMs): void {
+    for (const holder of this.#ranked) if (this.#told.absent(holder)?.state !== 'left') this.#told.set(holder, 'dead', nowMs)
   }
 
   #patienceMs(asked: readonly PeerId[], round: number): number {

@@ -2,7 +2,7 @@
 // holder that comes or goes moves only its own share. The choice is the machine's alone: holders serve whoever comes. Pure.
 import type { PeerId } from '../../base/ids.ts'
 import type { PeerRole } from '../../base/roles.ts'
-import { nearShareMost } from './limits.ts'
+import { attachedHolders, nearShareMost } from './limits.ts'
 
 /** What matters here of a member's record. */
 export interface Placed {
@@ -26,10 +26,9 @@ export function rankHolders(self: PeerId, members: readonly Placed[]): readonly 
   const zone = members.find(({ peer }) => peer === self)?.zone
   const inZone = (some: readonly Placed[]): number => some.filter((one) => one.zone === zone).length
   const hasRoomNear = inZone(members) * holders.length <= nearShareMost * members.length * inZone(holders)
-  const scored = holders.map((holder) => ({
-    peer: holder.peer,
-    distance: hasRoomNear && holder.zone === zone ? 0 : 1,
-    score: hashOf(`${self} ${holder.peer}`),
-  }))
-  return scored.sort((a, b) => a.distance - b.distance || b.score - a.score).map(({ peer }) => peer)
+  const scored = holders.map(({ peer, zone: its }) => ({ peer, isNear: its === zone, score: hashOf(`${self} ${peer}`) }))
+  const byScore = scored.sort((a, b) => b.score - a.score)
+  // Without room the near ones still come right after those in use: they are all that is left when the zone's line fails.
+  const inUse = byScore.splice(0, hasRoomNear ? 0 : attachedHolders)
+  return [...inUse, ...byScore.filter(({ isNear }) => isNear), ...byScore.filter(({ isNear }) => !isNear)].map(({ peer }) => peer)
 }

@@ -36,7 +36,9 @@ export class HolderSide {
   /** The machines that were members when this holder began, until it knows whom the others hear. */
   #inherited: readonly PeerId[] | undefined
   readonly #settledMs: BootMs
-  #isCutOff = false
+  /** How many more holders it reaches than it misses, itself included. */
+  #surplus = 1
+  #hasQuorum = false
   /** Up to which change the machines were told once, and twice: of a thousand some miss a message, and would wait for their next heartbeat. */
   #pushed: { readonly once: number; readonly twice: number }
   #turn = 0
@@ -115,7 +117,13 @@ export class HolderSide {
   }
 
   #count(): void {
-    this.#isCutOff = (this.#alive().length + 1) * 2 <= this.#holders.size + 1
+    const alive = this.#alive().length
+    this.#surplus = alive + 1 - (this.#holders.size - alive)
+  }
+
+  /** Of two equal halves the one with the leader goes on: that is where leases come from, and whose verdicts replace Pods. */
+  get #isCutOff(): boolean {
+    return this.#surplus < 0 || (this.#surplus === 0 && !this.#hasQuorum)
   }
 
   #alive(): readonly PeerId[] {
@@ -169,7 +177,8 @@ export class HolderSide {
     return this.#roundTripsMs.get(machine) ?? 0
   }
 
-  tick(nowMs: BootMs): void {
+  tick(nowMs: BootMs, hasQuorum: boolean): void {
+    this.#hasQuorum = hasQuorum
     const hasPassed = (atMs: number): boolean => this.#deps.time.hasPassed(atMs)
     if (nowMs >= this.#settledMs) this.#inherited = undefined
     for (const machine of this.#silent.take(hasPassed)) {

@@ -23,6 +23,11 @@ export const searchSlowMs = 3_000
 export const avoidedMs = 30_000
 /** A machine that no holder answers for so long takes itself for cut off. */
 export const cutOffMs = 5_000
+/**
+ * After so long it takes the holders for dead, and so dials them anew: TCP tries an old connection ever more seldom. Shorter: holders that
+ * are overrun get more handshakes; longer: whatever waits for a holder's answer waits longer.
+ */
+export const holdersDeadMs = 20_000
 
 /** A holder hears a machine no more if its heartbeat is so late. The round trips leave room for a packet that is lost four times in a row. */
 export const heartbeatLateMs = 1_200

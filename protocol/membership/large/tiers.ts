@@ -91,10 +91,12 @@ export class Tiers {
   }
 
   #asSmall(others: readonly Listed[], nowMs: BootMs): void {
+    const missed = (this.#holderSide ?? this.#attachedSide)?.missed() ?? []
     this.#holderSide = undefined
     this.#attachedSide = undefined
     this.#changed.clear()
     for (const member of others) this.#intoSwim(member, nowMs)
+    for (const member of missed) this.#swim.inherit(member)
   }
 
   #asAttached(members: readonly Listed[]): void {
@@ -139,14 +141,14 @@ export class Tiers {
     else this.#swim.step(from, message, nowMs)
   }
 
-  /** `watched`: peers that somebody else asks all the time. */
-  tick(nowMs: BootMs, restedMs: number, watched: ReadonlySet<PeerId>): void {
+  /** `watched`: peers that somebody else asks all the time. `hasQuorum`: this holder leads, or hears who does. */
+  tick(nowMs: BootMs, restedMs: number, watched: ReadonlySet<PeerId>, hasQuorum: boolean): void {
     const isLate = this.#deps.time.tick(nowMs, restedMs)
     this.#hasTicked = true
     if (this.#early !== undefined) this.#asHolder(this.#early, nowMs)
     this.#early = undefined
     this.#swim.tick(nowMs, restedMs, watched)
-    this.#holderSide?.tick(nowMs)
+    this.#holderSide?.tick(nowMs, hasQuorum)
     this.#attachedSide?.tick(nowMs, isLate)
   }
 

@@ -32,6 +32,8 @@ export class Machine {
   /** Whom it has sent something. */
   readonly partners = new Set<PeerId>()
   sent = 0
+  /** Whether it leads, or hears who does. */
+  hasQuorum = false
   readonly #fleet: Fleet
   #tiers: Tiers | undefined
   #tickedMs = 0
@@ -86,7 +88,7 @@ export class Machine {
 
   #tick(): void {
     const { nowMs } = this.#fleet
-    this.#tiers?.tick(nowMs, Math.max(0, nowMs - this.#tickedMs - this.#stoodMs), nobody)
+    this.#tiers?.tick(nowMs, Math.max(0, nowMs - this.#tickedMs - this.#stoodMs), nobody, this.hasQuorum)
     this.#tickedMs = nowMs
     this.#stoodMs = 0
   }

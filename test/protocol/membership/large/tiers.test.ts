@@ -1,6 +1,6 @@
 // The membership of large clusters as a whole: who is found dead and how soon, who is not, and what it costs each machine.
 import { strict as assert } from 'node:assert'
-import { attachedHolders } from '../../../../protocol/membership/large/limits.ts'
+import { attachedHolders, holdersDeadMs, searchSlowMs } from '../../../../protocol/membership/large/limits.ts'
 import { arrivalMs } from '../../../../protocol/membership/limits.ts'
 import { Fleet, type FleetOptions, type Machine } from './fleet.ts'
 
@@ -114,6 +114,36 @@ describe('protocol / membership / large clusters', () => {
     assert.ok(others.every(({ misses }) => [...misses.keys()].join() === holder.id))
   })
 
+  it('of two holders that cannot reach each other, the one that leads gets all machines', () => {
+    const fleet = settled({ holders: 2 })
+    const [leader, other] = [fleet.get(0), fleet.get(1)]
+    leader.hasQuorum = true
+    fleet.cut([leader], [other])
+    fleet.run(15_000)
+    assert.ok(fleet.machines.slice(2).every((machine) => holderOf(fleet, machine) === leader))
+    assert.deepEqual([...leader.misses.keys()], [other.id])
+  })
+
+  it('a machine that is cut off for long takes the holders for dead, and all for alive once one answers', () => {
+    const fleet = settled()
+    const machine = fleet.get(20)
+    fleet.cut([machine], without(fleet, [machine]))
+    fleet.run(holdersDeadMs + 2 * searchSlowMs)
+    const dead = [...machine.misses].filter(([, state]) => state === 'dead').map(([peer]) => peer)
+    assert.deepEqual(dead.toSorted(), ['m0', 'm1', 'm2', 'm3', 'm4'])
+    fleet.network.heal()
+    assert.ok(fleet.untilAllSee(fleet.machines, 'alive') <= 2_000)
+  })
+
+  it('a large site that is cut off gathers at its only holder, and is alive to itself', () => {
+    const of = Array.from({ length: 40 }, (_, index) => (index === 0 || index >= 16 ? 1 : 0))
+    const fleet = settled({ machines: 40, holders: 16, sites: { of, roundTripUs: 10_000, packetLoss: 0 } })
+    const site = fleet.machines.filter(({ index }) => of[index] === 1)
+    fleet.cut(site, without(fleet, site))
+    fleet.run(10_000)
+    assert.ok(site.every(({ misses }) => site.every(({ id }) => !misses.has(id))))
+  })
+
   it('a site that is cut off suspects all beyond it and nobody in it, until the line is back', () => {
     const fleet = settled({ sites: { of: Array.from({ length: 30 }, (_, index) => (index < 27 ? 0 : 1)), roundTripUs: 10_000, packetLoss: 0 } })
     const site = fleet.machines.slice(27)
@@ -145,7 +175,7 @@ describe('protocol / membership / large clusters', () => {
     assert.ok(fleet.running().every(({ misses }) => misses.size === 0))
   })
 
-  it('nobody is suspected while a cluster becomes large or small again, and the dead stay dead on the way up', () => {
+  it('nobody is suspected while a cluster becomes large or small again, and the dead stay dead', () => {
     const fleet = settled({ machines: 16, holders: 3, isLarge: false })
     const dead = fleet.get(10)
     dead.vanish()
@@ -154,9 +184,13 @@ describe('protocol / membership / large clusters', () => {
     fleet.run(10_000)
     assert.equal(fleet.untilAllSee([dead], 'dead'), 0)
     fleet.agree(fleet.records, false, 500)
-    assert.ok(fleet.untilAllSee([dead], 'suspect') > 0)
-    assert.ok(fleet.untilAllSee([dead], 'dead') <= knownWithinMs)
+    for (let turn = 0; turn < 20; turn++) {
+      fleet.run(250)
+      assert.equal(fleet.untilAllSee([dead], 'dead'), 0)
+    }
     assert.deepEqual(fleet.wrong, nothingWrong)
+    dead.start()
+    assert.ok(fleet.untilAllSee([dead], 'alive') <= 3_000)
   })
 
   it('a follower becomes a holder in the place of a dead one, which stays dead', () => {
