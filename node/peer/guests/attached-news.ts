@@ -22,6 +22,7 @@ export class AttachedNews {
   #round = 0
   #soon: Timer | undefined
   #toldMs = Number.NEGATIVE_INFINITY
+  #isOver = false
 
   constructor(deps: AttachedNewsDeps) {
     this.#deps = deps
@@ -35,16 +36,17 @@ export class AttachedNews {
   /** The table may be another one. */
   changed(): void {
     const { clock, attached } = this.#deps
-    if (this.#soon !== undefined || attached() === undefined) return
+    if (this.#isOver || this.#soon !== undefined || attached() === undefined) return
     this.#soon = clock.after(Math.max(tableNewsMs, this.#toldMs + attachedNewsMs - clock.bootMs()), () => this.#tell())
   }
 
   stop(): void {
+    this.#isOver = true
     this.#soon?.cancel()
   }
 
   #tell(): void {
-    const { clock, attached, views, ask } = this.#deps
+    const { clock, attached, views } = this.#deps
     const machines = new Set(attached())
     this.#soon = undefined
     for (const [machine, { round }] of this.#given) {
@@ -58,7 +60,13 @@ export class AttachedNews {
       const given = this.#given.get(machine)
       if (given !== undefined && given.stamp === views().stampOf(machine, given.wantsShort)) continue
       this.#toldMs = clock.bootMs()
-      void ask(machine, news)
+      void this.#send(machine)
     }
+  }
+
+  /** A machine that missed it would go on trusting a removed one for a minute. */
+  async #send(machine: PeerId): Promise<void> {
+    const reply = await this.#deps.ask(machine, news)
+    if (!('frame' in reply)) this.changed()
   }
 }

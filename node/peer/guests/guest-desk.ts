@@ -2,6 +2,7 @@
 // looked at before (question-rights.ts).
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { type StoredRole, storedRole } from '../../../protocol/base/roles.ts'
+import { isLarge } from '../../../protocol/engine/size.ts'
 import { sizeLevel } from '../../../protocol/message/limits.ts'
 import type { Condition, Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import { transactionOf } from '../../../protocol/state/machine.ts'
@@ -10,7 +11,7 @@ import type { NoAgreement } from '../../base/agreed-state.ts'
 import type { StateReader } from '../../store/types.ts'
 import { noAgreement } from '../errors.ts'
 import { guestWriteMs } from '../limits.ts'
-import { clusterKey, dataKeyKeyOf, type Json, parseObject, peerKeyOf, readPeer, unchanged } from '../records.ts'
+import { clusterKey, dataKeyKeyOf, type Json, parseObject, peerKeyOf, readPeer, readSystem, unchanged } from '../records.ts'
 import { agreedLevel } from '../writes/feature-levels.ts'
 import { AttachedNews, type AttachedNewsDeps } from './attached-news.ts'
 import { roleAnswer } from './own-role.ts'
@@ -37,9 +38,14 @@ export class GuestDesk {
   constructor(deps: GuestDeskDeps) {
     this.#deps = deps
     const { attached = () => undefined } = deps
-    const guests = (): readonly PeerId[] => (attached() === undefined ? deps.guests() : [])
-    this.#news = new TableNews({ ...deps, guests, table: () => this.#cut().forAll() })
+    this.#news = new TableNews({ ...deps, guests: () => this.#toldByLeader(), table: () => this.#cut().forAll() })
     this.#attachedNews = new AttachedNews({ ...deps, attached, views: () => this.#cut() })
+  }
+
+  /** By the table, and not by what the engine said last: the change that makes a cluster small again must reach all at once. */
+  #toldByLeader(): readonly PeerId[] {
+    const guests = this.#deps.guests()
+    return guests.length === 0 || isLarge(readSystem(this.#deps.store)) ? [] : guests
   }
 
   /** The cluster's own records may be others. */

@@ -10,7 +10,7 @@ import type { StateStore } from '../../store/types.ts'
 import { tableWritesMost } from '../limits.ts'
 import type { FullPeers } from './full-peers.ts'
 import { readTableAnswer, tableAnswer, tableQuestion } from './table-messages.ts'
-import { partOf, tableOf, type TablePart } from './table.ts'
+import { atSecondHand, partOf, tableOf, type TablePart } from './table.ts'
 
 /** In whose name the rows are applied; nobody has this id. */
 const proposer = 'table'
@@ -67,10 +67,10 @@ export class GuestTable {
 
   async #look(): Promise<boolean> {
     const { peers, followers } = this.#deps
-    return await this.#lookAt(peers) || (followers !== undefined && await this.#lookAt(followers()))
+    return await this.#lookAt(peers) || (followers !== undefined && await this.#lookAt(followers(), true))
   }
 
-  async #lookAt(peers: Pick<FullPeers, 'ask'>): Promise<boolean> {
+  async #lookAt(peers: Pick<FullPeers, 'ask'>, areFollowers = false): Promise<boolean> {
     const { store, clock, changed, isShort } = this.#deps
     const came = new Map<number, TablePart>()
     const parts = (): readonly TablePart[] => this.#parts.map((part, number) => came.get(number) ?? part)
@@ -86,6 +86,7 @@ export class GuestTable {
       timeMs = answer.timeMs
       more = answer.more
       if (more) continue
+      if (areFollowers) for (const [number, part] of came) came.set(number, atSecondHand(part, this.#parts[number]))
       const isOther = answer.leader !== this.#leader
       this.#leader = answer.leader
       const writes = this.#writes(came)

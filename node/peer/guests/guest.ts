@@ -33,6 +33,7 @@ export class Guest {
   #hasLeader = false
   /** The one that hears its heartbeats, in a large cluster. */
   #holder: PeerId | undefined
+  #isHolderMissed = false
   #followersAsked = 0
   #isOver = false
 
@@ -67,22 +68,27 @@ export class Guest {
   /** The answer to a full peer that tells of a change, and a follower's to whoever asks for the table; undefined when the frame says something else. */
   answer(frame: Uint8Array): Uint8Array | undefined {
     const { what, have } = parseObject(frame) ?? {}
-    if (what === 'table' && isFollower(readPeer(this.#deps.store, this.#self))) return this.#table.tell(have)
+    const { store, isShort = false } = this.#deps
+    if (what === 'table' && !isShort && isFollower(readPeer(store, this.#self))) return this.#table.tell(have)
     if (!news.equals(frame)) return undefined
     void this.look()
     return new Uint8Array()
   }
 
   /** The engine told how it stands. */
-  told({ leader, attachment }: Pick<EngineStatus, 'leader' | 'attachment'>): void {
+  told({ leader, attachment, members }: Pick<EngineStatus, 'leader' | 'attachment' | 'members'>): void {
     const holder = attachment?.holders[0]
     const isLost = holder === undefined && this.#hasLeader && leader === undefined
     // News may have gone by way of the one before.
     const hasMoved = this.#holder !== undefined && holder !== this.#holder
+    // With a single holder there is none to move to, and its silence may mean that the cluster is small again.
+    const isMissed = members.some(({ peer, state }) => peer === holder && state !== 'alive')
+    const isInDoubt = isMissed !== this.#isHolderMissed
+    this.#isHolderMissed = isMissed
     this.#hasLeader = leader !== undefined
     this.#holder = holder
     this.#deps.peers.attached(holder !== undefined)
-    if (isLost || hasMoved) void this.look()
+    if (isLost || hasMoved || isInDoubt) void this.look()
   }
 
   /** Asks now, and goes on asking. */

@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto'
 import type { StateReader, StoredValue } from '../../store/types.ts'
 import { tableRowBytes } from '../limits.ts'
-import { authorityKey, forGuestsKeys, forGuestsPrefixes, parseObject, upgradeKey } from '../records.ts'
+import { authorityKey, forGuestsKeys, forGuestsPrefixes, levelsPrefix, parseObject, upgradeKey, upgradePrefix } from '../records.ts'
 
 /** A key and its value, which is JSON. */
 export type TableRow = readonly [key: string, value: string]
@@ -56,6 +56,13 @@ export const tableOf = (store: StateReader): readonly TablePart[] => cutRows(row
 export function withRows(table: readonly TablePart[], more: readonly TableRow[]): readonly TablePart[] {
   const byPlace = Map.groupBy(more, placeOf)
   return table.map((part, place) => (byPlace.has(place) ? partOf([...part.rows, ...byPlace.get(place) ?? []].sort(byOrder)) : part))
+}
+
+/** A follower knows levels and upgrades only as far as they concern itself. So of a part that comes from one, those rows stay as they were. */
+export function atSecondHand(came: TablePart, had: TablePart | undefined): TablePart {
+  const isPersonal = ([key]: TableRow): boolean => key.startsWith(levelsPrefix) || key.startsWith(upgradePrefix)
+  const taken = came.rows.filter((row) => !isPersonal(row))
+  return partOf([...taken, ...had?.rows.filter(isPersonal) ?? []].sort(byOrder))
 }
 
 const groups = [...forGuestsPrefixes, ...forGuestsKeys]

@@ -1,31 +1,36 @@
 // What followers and guests of a large cluster are told of the table, and who hears of which change.
 import { strict as assert } from 'node:assert'
+import { setImmediate as turn } from 'node:timers/promises'
 import { noMetrics } from '../../../../node/base/metrics.ts'
 import { FullPeers } from '../../../../node/peer/guests/full-peers.ts'
 import { GuestDesk } from '../../../../node/peer/guests/guest-desk.ts'
 import { GuestTable } from '../../../../node/peer/guests/guest-table.ts'
 import { Guest } from '../../../../node/peer/guests/guest.ts'
+import { tableQuestion } from '../../../../node/peer/guests/table-messages.ts'
 import { attachedNewsMs, tableNewsMs } from '../../../../node/peer/limits.ts'
-import { clusterKey, levelKeyOf, levelsPrefix, peerKeyOf, putJson, readPeers, upgradeReportKeyOf } from '../../../../node/peer/records.ts'
+import { clusterKey, levelKeyOf, levelsPrefix, peerKeyOf, putJson, readPeers, upgradeReportKeyOf, upgradeReportsPrefix } from '../../../../node/peer/records.ts'
 import type { Reply } from '../../../../node/peer/writes/asking.ts'
 import { memoryStore } from '../../../../node/store/memory.ts'
+import { memberIn } from '../../../../protocol/membership/large/verdicts.ts'
 import { sizeLevel } from '../../../../protocol/message/limits.ts'
 import type { Write } from '../../../../protocol/message/transaction.ts'
 import { featureLevelKey } from '../../../../protocol/state/rows.ts'
 import { AgreedTable } from '../../../support/agreed-table.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
-/** One holder with so many followers, of which `f0` and `f1` are attached to it. */
+/** One holder with so many followers, of which `f0` and `f1` are attached to it. It leads. */
 function made(followers: number) {
   const clock = new ManualClock()
   const table = new AgreedTable()
   const told: string[] = []
+  /** Those whom its news does not reach. */
+  const deaf = new Set<string>()
   const desk = new GuestDesk({
     store: table.store, clock, leader: () => 'ant', commit: (transaction) => table.commit(transaction), barrier: () => Promise.resolve(),
-    guests: () => assert.fail('the leader tells nobody but its own'), attached: () => ['f0', 'f1'],
+    guests: () => readPeers(table.store).filter(({ role }) => role === 'guest').map(({ peer }) => peer), attached: () => ['f0', 'f1'],
     ask: (to) => {
       told.push(to)
-      return Promise.resolve({ frame: new Uint8Array() })
+      return Promise.resolve(deaf.has(to) ? { why: 'the connection broke' } : { frame: new Uint8Array() })
     },
   })
   const rowsOf = (peer: string, role = 'follower') => [putJson(peerKeyOf(peer), { peer, name: peer, role, addresses: [], zone: '' }), putJson(levelKeyOf(peer), sizeLevel)]
@@ -54,7 +59,7 @@ function made(followers: number) {
     }
     return { store, look }
   }
-  return { clock, told, write, rowsOf, machine }
+  return { clock, desk, told, deaf, write, rowsOf, machine }
 }
 
 describe('peer / guests / table of a large cluster', () => {
@@ -79,6 +84,7 @@ describe('peer / guests / table of a large cluster', () => {
   it('comes from a follower to a machine that was off while all holders were replaced', async () => {
     const { clock, write, rowsOf, machine } = made(10)
     const [away, present] = [machine('f0', false), machine('f5', false)]
+    write(putJson(upgradeReportKeyOf('f0'), {}), putJson(upgradeReportKeyOf('f5'), {}))
     await away.look()
     write({ kind: 'delete', key: peerKeyOf('ant') }, ...rowsOf('bee', 'peer'))
     await present.look()
@@ -94,6 +100,10 @@ describe('peer / guests / table of a large cluster', () => {
     assert.deepEqual(holders(), ['ant'])
     await guest.look()
     assert.deepEqual(holders(), ['bee'])
+    // Each has only its own.
+    assert.deepEqual(away.store.range(upgradeReportsPrefix).items.map(({ key }) => key), [upgradeReportKeyOf('f0')])
+    assert.notEqual(away.store.get(levelKeyOf('f0')), undefined)
+    assert.equal(new Guest({ ...deps, store: present.store, isShort: true }, 'f5').answer(tableQuestion([])), undefined)
   })
 
   it('a holder tells a change only to those of its machines whose table it is, and many changes together', async () => {
@@ -115,5 +125,40 @@ describe('peer / guests / table of a large cluster', () => {
     }
     assert.deepEqual(told, [])
     assert.deepEqual(await toldAfter(attachedNewsMs), ['f0'])
+  })
+
+  it('news that did not reach a machine is told again, until the holder stops', async () => {
+    const { clock, desk, told, deaf, write, rowsOf, machine } = made(10)
+    deaf.add('f0')
+    write(...rowsOf('g'))
+    clock.advance(tableNewsMs)
+    await machine('f1', false).look()
+    clock.advance(attachedNewsMs)
+    desk.stop()
+    await turn()
+    clock.advance(attachedNewsMs)
+    assert.deepEqual(told, ['f0', 'f1', 'f0'])
+  })
+
+  it('the leader tells all at once that the cluster is small again, while its engine still has machines attached', () => {
+    const { clock, told, write, rowsOf } = made(3)
+    write(...['f0', 'f1', 'f2'].flatMap((peer) => rowsOf(peer, 'guest')))
+    clock.advance(tableNewsMs)
+    assert.deepEqual(new Set(told), new Set(['f0', 'f1', 'f2']))
+  })
+
+  it('a machine asks when its only holder falls silent, and when that one is back', async () => {
+    const { clock, machine } = made(1)
+    let asked = 0
+    const ask = (): Promise<Reply> => Promise.resolve({ why: `question ${++asked} has no answer` })
+    const peers = new FullPeers({ clock, ask, peers: () => ['ant'] })
+    const guest = new Guest({ clock, ask, peers, store: machine('f0', false).store, changed: () => undefined }, 'f0')
+    const counts: number[] = []
+    for (const state of ['alive', 'suspect', 'dead', 'alive'] as const) {
+      guest.told({ leader: 'ant', attachment: { holders: ['ant'], machines: [] }, members: [memberIn('ant', state, 0)] })
+      await turn()
+      counts.push(asked)
+    }
+    assert.deepEqual(counts, [0, 1, 1, 2])
   })
 })
