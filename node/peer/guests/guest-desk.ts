@@ -113,13 +113,21 @@ export class GuestDesk {
       const result = await commit({ ...transaction, conditions }, guestWriteMs)
       if (result.kind === 'applied' || result.condition < own) return result
       if (result.condition === own) return 'removed'
-      // Witnesses keep no data keys, so they took the write for agreed. The record as it stands puts that right.
-      const present = store.get(key)
-      if (present !== undefined) await commit({ conditions: [{ kind: 'present', key, live: false }], writes: [{ kind: 'put', key, value: present.value, terminating: false }] }, guestWriteMs)
+      await this.#repair(key)
       return 'overloaded'
     } catch (error) {
       if (!noAgreement.is(error)) throw error
       return error.details.reason
     }
+  }
+
+  /** Witnesses keep neither data keys nor versions, so they took a refused write for agreed. The record as it stands puts that right. */
+  async #repair(key: string): Promise<void> {
+    const { store, commit } = this.#deps
+    const record = store.get(key)
+    if (record === undefined) return
+    const conditions: readonly Condition[] = [{ kind: 'present', key, live: false }, unchanged(store, key)]
+    const result = await commit({ conditions, writes: [{ kind: 'put', key, value: record.value, terminating: false }] }, guestWriteMs)
+    if (result.kind !== 'applied') await this.#repair(key)
   }
 }

@@ -4,6 +4,7 @@ import { noMetrics } from '../../../../node/base/metrics.ts'
 import { GuestDesk } from '../../../../node/peer/guests/guest-desk.ts'
 import { readWriteAnswer, writeQuestion } from '../../../../node/peer/guests/write-messages.ts'
 import { dataKeyKeyOf, isWitnessed, parseObject, peerKeyOf, putJson, readPeers } from '../../../../node/peer/records.ts'
+import { withOwnRevision } from '../../../../node/peer/writes/own-revision.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { memoryStore } from '../../../../node/store/memory.ts'
 import { thinEntry } from '../../../../node/store/partial.ts'
@@ -12,30 +13,35 @@ import type { Transaction, TransactionResult } from '../../../../protocol/messag
 import { AgreedTable } from '../../../support/agreed-table.ts'
 
 describe('peer / guests / desk', () => {
-  it('a write of a guest that is trusted by then changes the role nowhere', async () => {
+  /** Each of `roles` is agreed just before one more transaction of the desk. The last one must be what stays. */
+  async function overtakenBy(...roles: readonly string[]): Promise<void> {
     const clock = systemClock()
     const table = new AgreedTable()
     const witness = memoryStore({ clock, metrics: noMetrics })
     const commit = (transaction: Transaction): Promise<TransactionResult> => {
       const index = witness.appliedIndex() + 1
       witness.apply([thinEntry({ term: 1, index, timeMs: index, body: { kind: 'command', proposal: { peer: 'ant', counter: index }, command: encodeTransaction(transaction) } }, isWitnessed)])
-      return table.commit(transaction)
+      return table.commit(withOwnRevision(transaction))
     }
     const record = { peer: 'gnu', name: 'gnu', role: 'guest', addresses: [], zone: '' }
     await commit({ conditions: [], writes: [putJson(peerKeyOf('gnu'), record)] })
-    let isTrusted = false
+    const coming = [...roles]
     const desk = new GuestDesk({
       store: table.store, clock, leader: () => 'ant', barrier: () => Promise.resolve(), guests: () => [], ask: () => Promise.resolve({ why: 'nobody is asked' }),
       commit: async (transaction) => {
-        if (!isTrusted) await commit({ conditions: [], writes: [putJson(peerKeyOf('gnu'), { ...record, role: 'peer' }), putJson(dataKeyKeyOf('gnu'), {})] })
-        isTrusted = true
+        const role = coming.shift()
+        if (role !== undefined) await commit({ conditions: [], writes: [putJson(peerKeyOf('gnu'), { ...record, role }), putJson(dataKeyKeyOf('gnu'), {})] })
         return commit(transaction)
       },
     })
     const moved = { ...record, addresses: ['/ip4/192.0.2.7/tcp/7447'] }
     const answer = await desk.answer('gnu', writeQuestion(encodeTransaction({ conditions: [], writes: [putJson(peerKeyOf('gnu'), moved)] })))
     equal(readWriteAnswer(answer ?? new Uint8Array()), 'overloaded')
-    for (const store of [table.store, witness]) deepStrictEqual(parseObject(store.get(peerKeyOf('gnu'))?.value), { ...record, role: 'peer' })
+    for (const store of [table.store, witness]) deepStrictEqual(parseObject(store.get(peerKeyOf('gnu'))?.value), { ...record, role: roles.at(-1) })
     equal(readPeers(witness).length, 1)
-  })
+  }
+
+  it('a write of a guest that is trusted by then changes the role nowhere', () => overtakenBy('peer'))
+
+  it('nor does its repair undo that the trust was revoked meanwhile', () => overtakenBy('peer', 'guest'))
 })
