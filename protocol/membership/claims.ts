@@ -17,6 +17,11 @@ export function claim(record: MemberRecord, state: Rumour['state'], by: PeerId):
   return { peer: record.peer, state, incarnation: record.incarnation, by, addresses, addressSequence: record.addressSequence }
 }
 
+/** What a member says of itself. */
+export function ownClaim({ peer, state, incarnation, addresses, addressSequence }: Omit<MemberRecord, 'suspicion'>): Rumour {
+  return { peer, state, incarnation, by: peer, addresses, addressSequence }
+}
+
 /** Whether a rumour names these addresses, under their number. */
 export function sameHint(rumour: Rumour, own: Pick<MemberRecord, 'addresses' | 'addressSequence'>): boolean {
   return rumour.addressSequence === own.addressSequence && rumour.addresses.join() === own.addresses.join()

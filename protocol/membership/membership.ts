@@ -9,7 +9,7 @@ import {
   answerHoldsMs, crashProofMs, deadPeriodMs, directTimeoutMs, lateTickMs, maxAddresses, maxGuestRelays, maxHelpers, maxRelays,
   newsFanout, roundsMs, stallMs, suspectPeriodMs, tellAllMost,
 } from './limits.ts'
-import { claim, isBack, present, sameHint } from './claims.ts'
+import { claim, isBack, ownClaim, present, sameHint } from './claims.ts'
 import { Hearsay } from './hearsay.ts'
 import { Latecomers } from './latecomers.ts'
 import { LocalHealth } from './local-health.ts'
@@ -212,9 +212,9 @@ class Membership implements MembershipMachine {
     this.#own = { ...this.#own, state: 'left', incarnation: this.#own.incarnation + 1, sinceMs: nowMs }
     this.#ownChanged = true
     this.#cachedMembers = undefined
-    this.#queue.put(this.#selfClaim())
+    this.#queue.put(ownClaim(this.#own))
     // There may be no later chance: tell everybody who listens now.
-    for (const peer of this.#present) this.#sendNews(peer, [this.#selfClaim()])
+    for (const peer of this.#present) this.#sendNews(peer, [ownClaim(this.#own)])
   }
 
   members(): readonly Member[] {
@@ -270,7 +270,7 @@ class Membership implements MembershipMachine {
     if ((older || fine) && hintIsOurs) return
     if (rumour.state === 'suspect' && !older) this.#health.note(1)
     this.#renew(Math.max(rumour.incarnation, this.#own.incarnation) + 1, hintIsOurs ? sequence : sequence + 1, this.#own.addresses)
-    if (rumour.state !== 'alive' && this.#table.get(rumour.by) !== undefined) this.#sendNews(rumour.by, [this.#selfClaim()])
+    if (rumour.state !== 'alive' && this.#table.get(rumour.by) !== undefined) this.#sendNews(rumour.by, [ownClaim(this.#own)])
   }
 
   #renew(incarnation: number, addressSequence: number, addresses: readonly string[]): void {
@@ -278,7 +278,7 @@ class Membership implements MembershipMachine {
     this.#own = { ...this.#own, incarnation, addressSequence, addresses }
     this.#ownChanged = true
     this.#cachedMembers = undefined
-    this.#spread(this.#newsOf(this.#self, this.#selfClaim()))
+    this.#spread(this.#newsOf(this.#self, ownClaim(this.#own)))
   }
 
   /** Any state -> the claimed one. */
@@ -447,7 +447,7 @@ class Membership implements MembershipMachine {
     if (record === undefined) return []
     const owed = [...first]
     if (this.#owed.delete(to)) owed.push(claim(record, record.state, this.#self))
-    if (this.#outdated.delete(to) && first.length === 0) owed.push(this.#selfClaim())
+    if (this.#outdated.delete(to) && first.length === 0) owed.push(ownClaim(this.#own))
     return this.#queue.take(to, this.#table.size + 1, owed)
   }
 
@@ -490,11 +490,6 @@ class Membership implements MembershipMachine {
   #othersBeside(): number {
     this.#confirmers ??= [...this.#present].filter((peer) => !this.#hearsay.isGuest(peer) && this.#table.get(peer)?.state === 'alive').length
     return this.#confirmers
-  }
-
-  #selfClaim(): Rumour {
-    const { peer, state, incarnation, addresses, addressSequence } = this.#own
-    return { peer, state, incarnation, by: peer, addresses, addressSequence }
   }
 }
 
