@@ -1,6 +1,7 @@
 // The verbs get and list. Plain reads answer stored bytes; only selectors make objects be decoded. A list shows one revision,
 // however many chunks it takes. Without a majority both answer from the local copy and say how old it is.
 // Source: Kubernetes API concepts, "Semantics for get and list" (table of resourceVersion and resourceVersionMatch).
+import { afterLongTurn } from '../../platform/turn.ts'
 import type { RangeOptions, RangeResult, StoredValue } from '../../store/types.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import { expired as storeExpired } from '../../store/errors.ts'
@@ -11,7 +12,7 @@ import { placeToRead } from './narrowing.ts'
 import type { Storage } from '../storage.ts'
 import { badRequest, expired, internal, NotInOldCopy, notFound } from '../status.ts'
 
-/** How many stored objects are looked at in one go while a selector filters. */
+/** So many stored objects are looked at in one go while a selector filters. If they do not fill the list, all others are read. */
 const pageObjects = 500
 
 /** The verb get: linearizable unless a version is named, from which on the own copy will do. Throws 404, and NotInOldCopy without a majority. */
@@ -39,7 +40,7 @@ export async function listObjects(storage: Storage, call: Call, definition: Reso
     const range = read(after, limit === 0 ? undefined : limit)
     return listAnswer(definition, prefix, range.items, range.revision, range.remaining > 0, range.remaining, view.stale)
   }
-  const { items, more, revision } = filtered(storedSelector(options.selection, definition, storage), read, after, limit)
+  const { items, more, revision } = await filtered(storedSelector(options.selection, definition, storage), read, after, limit)
   return listAnswer(definition, prefix, items, revision, more, undefined, view.stale)
 }
 
@@ -84,15 +85,19 @@ function readRange(storage: Storage, prefix: string, view: View, options: RangeO
   }
 }
 
-function filtered(
+async function filtered(
   isSelected: (stored: StoredValue) => boolean,
   read: (from: string | undefined, limit: number | undefined) => RangeResult, start: string | undefined, limit: number,
-): { items: StoredValue[]; more: boolean; revision: number } {
+): Promise<{ items: StoredValue[]; more: boolean; revision: number }> {
   const items: StoredValue[] = []
   let from = start
+  let isWhole = limit === 0
   for (;;) {
-    const range = read(from, limit === 0 ? undefined : pageObjects)
+    const range = read(from, isWhole ? undefined : pageObjects)
     for (const [at, stored] of range.items.entries()) {
+      // Only once all rows are read may other requests go first, for those may write.
+      const pause = range.items.length > pageObjects ? afterLongTurn() : undefined
+      if (pause !== undefined) await pause
       from = stored.key
       if (!isSelected(stored)) continue
       items.push(stored)
@@ -100,6 +105,7 @@ function filtered(
       if (items.length === limit) return { items, more: !isLast, revision: range.revision }
     }
     if (range.remaining === 0 || range.items.length === 0) return { items, more: false, revision: range.revision }
+    isWhole = true
   }
 }
 

@@ -3,7 +3,7 @@ import { deepEqual, equal, ok } from 'node:assert/strict'
 import { placeToRead, placeToWatch } from '../../../../node/apiserver/verbs/narrowing.ts'
 import { readListOptions } from '../../../../node/apiserver/verbs/list-options.ts'
 import { type Client, createClient, type ListOptions } from '../../../../node/client/client.ts'
-import { pods } from '../../../../node/client/resource-types.ts'
+import { configMaps, pods } from '../../../../node/client/resource-types.ts'
 import { resourceByName } from '../../../../node/resources/registry.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import { ApiFixture } from '../../../support/api-fixture.ts'
@@ -44,6 +44,29 @@ describe('apiserver / narrowing', () => {
     deepEqual(await listed({ fieldSelector: 'spec.nodeName=one' }, () => remove('c')), ['a', 'ab', 'c'])
     deepEqual(await listed({ fieldSelector: 'spec.nodeName=one' }), ['a', 'ab'])
   })
+
+  it('a selector that takes long lets other requests go first, and the list shows one revision', async () => {
+    const names = Array.from({ length: 1_100 }, (_, at) => `c${String(at).padStart(4, '0')}`)
+    const maps = client.resource(configMaps)
+    for (const name of names) await maps.create({ metadata: { name, namespace: 'default', labels: { kind: 'many' } } })
+    const { storage } = fixture.server
+    const decode = storage.decode.bind(storage)
+    let deleted: Promise<unknown> | undefined
+    const order: string[] = []
+    storage.decode = (definition, stored) => {
+      if (deleted === undefined) {
+        setImmediate(() => order.push('next turn'))
+        deleted = maps.delete('c1099', 'default')
+      }
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 0.2)
+      return decode(definition, stored)
+    }
+    const { items } = await maps.list({ namespace: 'default', labelSelector: 'kind', limit: 2_000 })
+    order.push('listed')
+    await deleted
+    deepEqual(items.map(({ metadata }) => metadata.name), names)
+    deepEqual(order, ['next turn', 'listed'])
+  }).timeout(60_000)
 
   it('watches see objects come and go', async () => {
     const { resourceVersion } = await client.resource(pods).list()
