@@ -2,6 +2,7 @@
 // and whether a tunnel lies below it. It starts before the peer, which speaks through that tunnel, and loads the tunnel only if there is one.
 // If the machine's place in the tunnel becomes another one, the daemon ends to be started in it.
 import { existsSync, rmSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import { isSamePlace } from '../../protocol/base/tunnel-place.ts'
@@ -166,7 +167,7 @@ export class Location implements Startable, PeerMachine {
     const records = this.#peer?.peers()
     // A table without this machine is from before it joined, or from after its removal.
     if (records === undefined || this.#own === undefined) return
-    if (JSON.stringify(records) !== JSON.stringify(this.#followed)) this.#tunnelling?.follow(records)
+    if (!isDeepStrictEqual(records, this.#followed)) this.#tunnelling?.follow(records)
     this.#followed = records
     if (this.#isLoaded) this.#settling ??= this.#deps.clock.after(placeSettleMs, () => void this.#followPlace())
   }

@@ -4,12 +4,15 @@ import type { PeerId } from '../../base/ids.ts'
 import type { MemberStates, StateOf } from '../../message/attachment.ts'
 
 type Told = Pick<MemberStates, 'from' | 'to' | 'states'>
+type Change = StateOf & { readonly version: number }
 
 export class StateFeed {
   /** The last change of each member. */
-  readonly #changes = new Map<PeerId, StateOf & { readonly version: number }>()
+  readonly #changes = new Map<PeerId, Change>()
   readonly #firstVersion: number
   #version: number
+  /** All members that are not alive, until the next change: if a holder dies, hundreds ask for them at once. */
+  #absent: readonly StateOf[] | undefined
 
   /** Numbers from before `firstVersion` are those of an earlier life. */
   constructor(firstVersion: number) {
@@ -24,12 +27,14 @@ export class StateFeed {
   note({ peer, state }: StateOf): void {
     if (state === (this.#changes.get(peer)?.state ?? 'alive')) return
     this.#version++
+    this.#absent = undefined
     this.#changes.set(peer, { peer, state, version: this.#version })
   }
 
   /** A member is removed. */
   forget(peer: PeerId): void {
     this.#changes.delete(peer)
+    this.#absent = undefined
   }
 
   /** What somebody lacks who has all changes up to `seen`: those since, or else all members that are not alive. */
@@ -37,7 +42,12 @@ export class StateFeed {
     const to = this.#version
     if (seen === to) return { from: seen, to, states: [] }
     const isOurs = seen >= this.#firstVersion && seen < to
-    const changes = this.#changes.values().filter(({ state, version }) => (isOurs ? version > seen : state !== 'alive'))
-    return { from: isOurs ? seen : 0, to, states: changes.map(({ peer, state }) => ({ peer, state })).toArray() }
+    if (isOurs) return { from: seen, to, states: this.#states(({ version }) => version > seen) }
+    this.#absent ??= this.#states(({ state }) => state !== 'alive')
+    return { from: 0, to, states: this.#absent }
+  }
+
+  #states(isWanted: (change: Change) => boolean): readonly StateOf[] {
+    return this.#changes.values().filter(isWanted).map(({ peer, state }) => ({ peer, state })).toArray()
   }
 }
