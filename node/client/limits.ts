@@ -50,8 +50,15 @@ export const serverAnswersWithinMs = 1_500
 /** A connection that was heard this recently is used without asking for a sign of life. */
 export const serverHeardLatelyMs = 1_000
 
-/** How often connections to full peers are asked for a sign of life. One that misses two in a row ends with all that is open on it. */
+/** How often connections to full peers are asked for a sign of life. */
 export const serverBeatMs = 3_000
+
+/**
+ * A connection that misses so many in a row ends with all that is open on it. `attached`: in a large cluster, where hundreds would dial a
+ * busy server anew at once. `queued`: it waits in the queue of a server that is there. To give it up would leave that server a handshake
+ * to make for nobody, and add another one.
+ */
+export const missedBeatsMost = { usual: 2, attached: 5, queued: 20 } as const
 
 /** Time for a read from one full peer to begin; then the next is asked. Longer than a read waits there for a majority. */
 export const serverReadMs = 10_000

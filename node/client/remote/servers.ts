@@ -104,12 +104,13 @@ export class Servers {
 
   #beat(): void {
     const servers = this.#deps.servers()
+    const attached = this.#deps.attached?.() ?? []
     for (const session of this.#open) {
-      session.beat()
+      session.beat(attached.length > 0)
       // Dead, or no full peer any more. If nobody seems to live, what is open may be all there is.
       if (servers.length > 0 && !servers.includes(session.server)) session.leave()
     }
-    const best = this.#deps.attached?.().find((server) => servers.includes(server))
+    const best = attached.find((server) => servers.includes(server))
     if (best === undefined || best === this.#preferred || --this.#beatsToReturn > 0) return
     this.#beatsToReturn = beatsPerReturn
     void this.#returnTo(this.#sessionTo(best))

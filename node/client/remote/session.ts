@@ -6,7 +6,7 @@ import type { ConnectionOptions, TLSSocket } from 'node:tls'
 import type { Clock } from '../../base/clock.ts'
 import { connectionLost } from '../errors.ts'
 import { textOf } from '../http-answers.ts'
-import { httpHeadersTimeoutMs, serverAnswersWithinMs, serverHeardLatelyMs, serverReadMs } from '../limits.ts'
+import { httpHeadersTimeoutMs, missedBeatsMost, serverAnswersWithinMs, serverHeardLatelyMs, serverReadMs } from '../limits.ts'
 import type { ApiRequest } from '../types.ts'
 
 /** PEM: whom to believe, and who this machine is. */
@@ -103,11 +103,17 @@ export class Session {
     return isHeard && this.isOpen
   }
 
-  /** To be called every serverBeatMs: ends the connection, also one that is being made, when two signs of life in a row stayed out. */
-  beat(): void {
+  /** The server's kernel has taken the connection, and the server has not come to it yet. */
+  get #isQueued(): boolean {
+    return this.#heardMs === -Infinity && !this.#http2.destroyed && !this.#http2.socket.connecting
+  }
+
+  /** To be called every serverBeatMs: ends the connection, also one that is being made, if too many signs of life in a row stayed out. */
+  beat(isAttached: boolean): void {
     if (this.#sign !== undefined) {
+      const otherwise = isAttached ? missedBeatsMost.attached : missedBeatsMost.usual
       this.#missedBeats++
-      if (this.#missedBeats > 1) this.end()
+      if (this.#missedBeats >= (this.#isQueued ? missedBeatsMost.queued : otherwise)) this.end()
       return
     }
     this.#signOfLife()

@@ -1,14 +1,18 @@
 // Which full peer is believed, and what is asked twice: peers that a test scripts, over real HTTP/2 connections.
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { createSecureServer, type Http2SecureServer, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2'
 import { mkdtempSync, rmSync } from 'node:fs'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { ApiError, connectionLost, isNotFound, unreachableServers } from '../../../../node/client/errors.ts'
 import type { HttpTransport } from '../../../../node/client/http-transport.ts'
-import { serverBeatMs } from '../../../../node/client/limits.ts'
+import { missedBeatsMost, serverBeatMs } from '../../../../node/client/limits.ts'
 import { remoteTransport } from '../../../../node/client/remote-transport.ts'
+import { Servers } from '../../../../node/client/remote/servers.ts'
 import type { ApiRequest } from '../../../../node/client/types.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -127,6 +131,34 @@ describe('client / remote / servers', () => {
       await until('the return', (answered) => answered === 'best')
     } finally {
       await attached.close()
+    }
+  })
+
+  it('waits in the queue of a server that is slow to shake hands, and dials anew only after a minute', async () => {
+    const clock = new ManualClock()
+    const waiting: Socket[] = []
+    const slow = createServer({ pauseOnConnect: true }, (socket) => void waiting.push(socket))
+    await once(slow.listen(0, '127.0.0.1'), 'listening')
+    const { cert: certificate, key } = certificates.admin
+    const queued = new Servers({ servers: () => [`https://127.0.0.1:${(slow.address() as AddressInfo).port}`], credentials: () => ({ ca, certificate, key }), clock })
+    const beats = async (count: number): Promise<void> => {
+      for (let beat = 0; beat < count; beat++) {
+        const asked = queued.answering().next()
+        await eventually('a connection', () => waiting.length > 0)
+        await sleep(10)
+        clock.advance(serverBeatMs)
+        assert.equal((await asked).done, true)
+      }
+    }
+    try {
+      await beats(missedBeatsMost.queued)
+      assert.equal(waiting.length, 1)
+      await beats(1)
+      await eventually('a second connection', () => waiting.length === 2)
+    } finally {
+      queued.close()
+      for (const socket of waiting) socket.destroy()
+      slow.close()
     }
   })
 
