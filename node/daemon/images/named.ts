@@ -23,7 +23,15 @@ export function imagesIn(text: string): readonly string[] {
   return [...inFields, ...text.match(uploadedNames) ?? []]
 }
 
-const imagesOf = ({ value }: StoredValue): readonly string[] => imagesIn(decoder.decode(value))
+/** Stored rows never change, so each is searched once, however many followers ask. */
+const found = new WeakMap<StoredValue, readonly string[]>()
+const none: readonly string[] = []
+
+function imagesOf(row: StoredValue): readonly string[] {
+  const images = found.get(row) ?? imagesIn(decoder.decode(row.value))
+  found.set(row, images.length === 0 ? none : images)
+  return images
+}
 
 /** Those of all objects. */
 export async function namedImages(state: Pick<StateReader, 'range'>): Promise<ReadonlySet<string>> {
