@@ -130,6 +130,8 @@ export class Core {
     return this.#options.role === 'guest'
   }
 
+  readonly #isAttached = (peer: PeerId): boolean => this.#trust.isGuest(peer) && isLarge(this.#system)
+
   /** Builds everything and begins to tick. Reports `started`, or `failed` and builds nothing. */
   start(): Promise<void> {
     this.#starting = this.#start()
@@ -201,8 +203,12 @@ export class Core {
     }, { self: key.peerId, cluster })
     const finding = this.#options.wireGuardPort !== undefined ? undefined : new Finding({
       logger, key, cluster, multicast: joinMulticast, listens: () => host.addresses(), addresses: () => this.#ownAddresses(host),
-      isMissed: (peer) => this.#trust.trusted(peer) && !host.connected(peer) && !(this.#trust.isGuest(peer) && isLarge(this.#system)),
-      found: ({ peer, addresses }) => this.#book.called(peer, addresses),
+      // Nobody dials an attached machine unbidden. If it calls, the leader does, and only the leader: a thousand may call at once.
+      isMissed: (peer) => this.#trust.trusted(peer) && !host.connected(peer) && (!this.#isAttached(peer) || driver.status().role === 'leader'),
+      found: ({ peer, addresses }) => {
+        this.#book.called(peer, addresses)
+        if (this.#isAttached(peer)) lanes.greet(peer)
+      },
     })
     this.#running = { host, log, driver, lanes, snapshots, questions, finding, self: key.peerId }
     this.#damaged = !log.recovered.mayVote
@@ -320,7 +326,7 @@ export class Core {
     if (this.#isGuest && status.attachment?.holders !== this.#holders) this.#connectNeeded(running)
     if (this.#isNews(status, isQuiet, nowMs)) this.#tellStatus(running, status)
     if (this.#isDue('probe', mirrorProbeMs, nowMs)) this.#probe(running, status)
-    if (this.#isDue('call', callMs, nowMs)) running.finding?.turn(!status.quorum)
+    if (this.#isDue('call', callMs, nowMs)) running.finding?.turn(!status.quorum && (this.#holders ?? []).every((holder) => this.#gone.has(holder)))
   }
 
   /** In a large cluster holders and witnesses stay connected with each other, and all others with the holders that they are attached to. */

@@ -119,6 +119,11 @@ export class Lanes {
     if (to !== this.#self && !this.#stopped && this.#deps.trust.trusted(to)) this.#lane(to).send(frame)
   }
 
+  /** Dials a member and says hello, although there is nothing else to say. */
+  greet(peer: PeerId): void {
+    if (!this.#stopped) this.#lane(peer).greet()
+  }
+
   tick(): void {
     const nowMs = this.#deps.clock.bootMs()
     const asleepMs = this.#waking.tick(nowMs)
@@ -309,7 +314,7 @@ export class Lanes {
     if (verdict !== 'member' || hello['incarnation'] === this.#cluster.incarnation) return verdict
     refusals.refused('otherIncarnation', from, { incarnation: hello['incarnation'] })
     // It learns of ours from our hello, and nobody dials a follower or guest of a large cluster unbidden.
-    if (this.#role !== 'guest' && !this.#stopped) this.#lane(from).greet()
+    if (this.#role !== 'guest') this.greet(from)
     const lineage = readLineage(hello)
     if (lineage !== undefined) this.#events.otherIncarnation(from, lineage)
     return 'stranger'

@@ -65,7 +65,7 @@ export class Finding {
     })
   }
 
-  /** Every `callMs`. `lonely`: this peer hears of no leader. */
+  /** Every `callMs`. `lonely`: this peer hears of no leader, and of no holder if it is attached to some. */
   turn(lonely: boolean): void {
     const { key, cluster, addresses } = this.#deps
     this.#left = callsHeard

@@ -60,6 +60,15 @@ describe('peer / guests / attachment', function () {
     await eventually('it has returned', () => holderOf('eel') === holder, patienceMs)
   })
 
+  it('a follower that was off while all holders got new addresses finds them on its network', async () => {
+    for (const name of ['eel', 'fox', 'gnu', ...holders]) await cluster.kill(name)
+    for (const name of holders) cluster.moves(name)
+    await Promise.all(holders.map((name) => cluster.start(name)))
+    await eventually('a majority', () => holders.every((name) => cluster.get(name).peer.agreed.quorum()), patienceMs)
+    await Promise.all(['eel', 'fox', 'gnu'].map((name) => cluster.start(name)))
+    await eventually('all three are served', () => ['gnu', 'eel', 'fox'].every(isServed), patienceMs)
+  })
+
   it('followers find the holder that has gone on alone, and follow it', async () => {
     const { incarnation } = cluster.get('eel').peer.identity.file
     for (const name of holders.slice(1)) await cluster.kill(name)
