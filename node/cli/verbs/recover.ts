@@ -54,7 +54,7 @@ async function waitForIncarnation(context: CliContext, flags: Flags, before: num
   throw notReady.make({ what: 'no daemon of the new incarnation answered', seconds: backTimeoutMs / 1000, hint: 'without a supervisor it has to be started by hand: shoal daemon' })
 }
 
-const newKeys = 'The cluster signs by new keys. Make kubeconfigs anew within some weeks (`shoal kubeconfig`), and invitations at once.'
+const newKeys = 'The cluster signs by new keys. Make kubeconfigs (`shoal kubeconfig`) and invitations anew, and restart Pods that use the API.'
 
 export const recoverVerb: Verb = {
   usage: 'recover',
@@ -75,7 +75,7 @@ export const recoverVerb: Verb = {
       return 0
     }
     if (flags['new-keys'] === true && flags['alone'] !== true) {
-      context.out('Invitations end at once, and the kubeconfigs that there are within some weeks.')
+      context.out('Invitations end, and the kubeconfigs that there are will not trust the API any more.')
       if (!(await confirmed(flags, 'recover --new-keys', 'keys'))) {
         context.out('Nothing was done.')
         return 1

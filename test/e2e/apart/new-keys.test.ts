@@ -1,7 +1,9 @@
 // The only voter of three machines is lost for good, and with it the keys that the cluster signs by. A mirror goes on alone and has
-// new ones made: kubeconfigs of before and of after are good, Pods that start get tokens, and a new machine may be invited.
+// new ones made: certificates of before and kubeconfigs of after are good, Pods that start get tokens, and a new machine may be invited.
 import { equal, match } from 'node:assert/strict'
-import { report, TestCluster } from '../../support/cluster.ts'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { type CommandResult, report, TestCluster } from '../../support/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const pod = `
@@ -44,9 +46,14 @@ describe('e2e / new keys', function () {
     match(recovered.stdout, /signs by new keys/)
     report('recovered with new keys', startMs)
     for (const peer of [name, other]) await cluster.member(peer)
-    await eventually('a write by the kubeconfig of before', async () => (await cluster.kubectlOn(name, ['annotate', '--overwrite', 'configmap', 'before', 'written=after', '--request-timeout=5s'])).status === 0, 40_000)
+    const write = (): Promise<CommandResult> => cluster.kubectlOn(name, ['annotate', '--overwrite', 'configmap', 'before', 'written=after', '--request-timeout=5s'])
+    await eventually('a certificate of the new authority', async () => (await write()).stderr.includes('signed by unknown authority'), 40_000)
     const made = await cluster.shoal('kubeconfig', '--server', `https://${cluster.address(name)}:6443`, ...at)
     equal(made.status, 0, made.stderr)
+    const authority = /certificate-authority-data\W+[\w+/=]+/
+    const before = readFileSync(join(cluster.home, `kubeconfig-${name}`), 'utf8')
+    cluster.file(`kubeconfig-${name}`, before.replace(authority, authority.exec(made.stdout)?.[0] ?? ''))
+    await eventually('a write by the certificate of before', async () => (await write()).status === 0, 40_000)
     cluster.file(`kubeconfig-${name}`, made.stdout)
     equal((await cluster.kubectlOn(name, ['apply', '-f', '-'], pod)).status, 0)
     const ready = await cluster.kubectlOn(name, ['wait', '--for=condition=Ready', 'pod/later', '--timeout=60s'])
