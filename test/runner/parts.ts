@@ -41,10 +41,12 @@ const containerd2: Job = {
   after: [images.name],
 }
 
-/** Peers in one process that have to wait for long, as for a server that falls silent. */
-const waiting: Job = { name: 'waiting', command: `${asRoot} mocha --parallel --jobs 3 'test/node/**/*.long.test.ts'`, cores: 2 * clusterCores }
+/** Peers in one process that have to wait for long, as for a server that falls silent. One test has 200 of them, and is a job of its own. */
+const onlyCrowd = "--fgrep 'join at once, and start at once'"
+const waiting: Job = { name: 'waiting', command: `${asRoot} mocha --parallel --jobs 3 ${onlyCrowd} --invert 'test/node/**/*.long.test.ts'`, cores: 2 * clusterCores }
+const crowd: Job = { name: 'crowd', command: `${asRoot} mocha ${onlyCrowd} test/node/peer/guests/attachment.long.test.ts`, cores: 2 * clusterCores }
 
-const downloading = ['installed', 'packed', 'policies', 'packaged-machines', 'reboot-turns.long']
+const downloading = ['installed', 'packed', 'policies', 'packaged-machines', 'reboot-turns.long', 'holders-upkeep.long']
 
 /** A job for each test file in a folder of test/e2e. Those named in `longest` come first, so that no long one runs alone at the end. */
 function clusterJobs(folder: string, longest: readonly string[]): readonly Job[] {
@@ -134,7 +136,7 @@ const npmTest = [types, sim, unit, ...cluster]
 /** What CI runs whole. */
 const whole = [...npmTest, ...ifRoot(asUser, browser), ...sitesSample, ...withRealPrograms.filter((job) => !isLong(job)), ...apart.filter((job) => !installations.includes(job))]
 /** What is too long for CI. */
-const long = [mutants, membershipScale, ...ifRoot(...packaged), chaos, ...installations, ...longSites, ...withRealPrograms.filter(isLong), ...ifRoot(...longRootClusters, addSample, add, compose, machines)]
+const long = [mutants, membershipScale, crowd, ...ifRoot(...packaged), chaos, ...installations, ...longSites, ...withRealPrograms.filter(isLong), ...ifRoot(...longRootClusters, addSample, add, compose, machines)]
 
 /** Groups of jobs, in the order in which they start. The name of a job is a part as well. */
 export const parts: { readonly [name: string]: readonly Job[] } = {

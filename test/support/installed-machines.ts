@@ -49,7 +49,10 @@ printf '#!/bin/sh\\nexit 101\\n' > /usr/sbin/policy-rc.d; chmod 755 /usr/sbin/po
 PATH=/usr/sbin:/usr/bin:/sbin:/bin dpkg --install "$2"
 `
 
-/** Starts three machines with what this checkout installs on them, and a guest if `args` say so; makes a cluster of them unless told otherwise. */
+/**
+ * Starts three machines with what this checkout installs on them, and a fourth if `args` ask for a guest or for `--peers 4`. Makes a cluster
+ * of them unless told otherwise.
+ */
 export function installedMachines(by: 'shoal install' | 'dpkg' = 'shoal install', ...args: readonly string[]): Promise<TestCluster> {
   const home = freshHome()
   // The launcher looks for programs here first, and it goes with the home.
@@ -59,8 +62,7 @@ export function installedMachines(by: 'shoal install' | 'dpkg' = 'shoal install'
   execFileSync(join(root, 'shoal'), ['install', '--root', folder], { stdio: 'pipe' })
   const archive = join(home, 'shoal.deb')
   if (by === 'dpkg') execFileSync(join(root, 'shoal'), ['bundle', '--deb', archive], { stdio: 'pipe' })
-  // The fourth is for a guest beside them.
-  for (const number of args.includes('--guests') ? [1, 2, 3, 4] : [1, 2, 3]) {
+  for (const number of args.includes('--guests') || args.includes('--peers') ? [1, 2, 3, 4] : [1, 2, 3]) {
     const lib = join(home, `m${number}/lib`)
     mkdirSync(join(lib, 'disk'), { recursive: true })
     if (by === 'dpkg') execFileSync('unshare', ['--mount', 'sh', '-c', installPackage, 'sh', lib, archive], { stdio: 'pipe' })
