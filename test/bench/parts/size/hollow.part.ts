@@ -1,5 +1,6 @@
 // The rows of `bench size` about a real cluster: three whole peers, hollow machines, and 30 Pods for each of these. Kubernetes' own
 // objectives must hold in it. `--machines N` says how many there are.
+import { availableParallelism } from 'node:os'
 import { required } from '../../../../protocol/base/assert.ts'
 import type { ClusterStatus } from '../../../../node/base/control.ts'
 import { controlRequest } from '../../../../node/cli/control-client.ts'
@@ -15,7 +16,9 @@ import { hollowLabel } from './hollow/objects.ts'
 import { runPart } from './part.ts'
 
 const bounds = { writeMs: 1_000, startMs: 5_000, heartbeatShare: 0.05 } as const
-const shapes = { full: { machines: 1_000, loadSeconds: 60 }, quick: { machines: 20, loadSeconds: 10 } } as const
+/** All machines share this one's cores. Beyond some 400 for each, these are saturated while the machines join. */
+const machinesPerCore = 250
+const shapes = { full: { machines: Math.min(1_000, machinesPerCore * availableParallelism()), loadSeconds: 60 }, quick: { machines: 20, loadSeconds: 10 } } as const
 const podsPerMachine = 30
 const stepMostSeconds = 600
 const lookEveryMs = 2_000
@@ -51,36 +54,33 @@ async function readyMachines(client: Client): Promise<number> {
   return (await client.resource(nodes).list({ labelSelector: hollowLabel })).items.filter(isNodeReady).length
 }
 
+const versionOf = async (client: Client): Promise<string> => (await client.resource(namespaces).list()).resourceVersion
+
 /** Answers how many writes a second the store took while the Pods were made. */
 async function grow(cluster: HollowCluster, client: Client, machines: number): Promise<number> {
   const podCount = machines * podsPerMachine
-  await step(cluster, `${machines} machines join`, () => cluster.join(machines))
-  await step(cluster, 'they start', async () => {
-    await cluster.order({ kind: 'start', machines })
-    await until('all Nodes are Ready', async () => await readyMachines(client) === machines)
-  })
-  const revision = async (): Promise<string> => (await client.resource(namespaces).list()).resourceVersion
-  const first = await revision()
+  await step(cluster, `${machines} machines join and start`, () => cluster.add(machines))
+  const first = await versionOf(client)
   const filling = await step(cluster, `${podCount} Pods are made`, async () => {
     await createPods(cluster.clients, podCount, machines)
-    // For `!=Running` the peer would decode all Pods in one go.
+    // For `!=Running` the peer would decode all Pods.
     await until('all Pods run', async () => (await client.resource(pods).list({ fieldSelector: 'status.phase=Pending', limit: 1 })).items.length === 0)
     const services = await createServices(client, podCount)
     await until('all Services have endpoints', async () => (await client.resource(endpointSlices).list()).items.length >= services)
   })
-  const resourceVersion = await revision()
-  await step(cluster, 'the machines begin to watch', () => cluster.order({ kind: 'watch', resourceVersion }))
-  return (Number(resourceVersion) - Number(first)) / filling.seconds
+  const last = await versionOf(client)
+  await step(cluster, 'the machines begin to watch', () => cluster.order({ kind: 'watch' }))
+  return (Number(last) - Number(first)) / filling.seconds
 }
 
 async function measure(cluster: HollowCluster, machines: number, loadSeconds: number): Promise<readonly Figure[]> {
   const client = required(cluster.clients[0], 'a client')
   const writesPerSecond = await grow(cluster, client, machines)
   const heartbeats = await countHeartbeats(client)
-  const before = await statusOf(cluster)
+  const [before, watchedBefore] = [await statusOf(cluster), await cluster.order({ kind: 'tell' })]
   const load = await step(cluster, 'the load', () => measureLoad(cluster.clients, loadSeconds))
   const heartbeatsPerSecond = await heartbeats() / load.seconds
-  const [after, use, { failures, ended }] = [await statusOf(cluster), await cluster.use(), await cluster.order({ kind: 'tell' })]
+  const [after, use, { failures, renewed, bytes }] = [await statusOf(cluster), await cluster.use(), await cluster.order({ kind: 'tell' })]
   for (const failure of failures) process.stderr.write(`${failure}\n`)
   const { writesMs, startsMs } = load.result
   const what = `${machines} hollow machines, ${machines * podsPerMachine} Pods`
@@ -90,7 +90,8 @@ async function measure(cluster: HollowCluster, machines: number, loadSeconds: nu
     timer(`${what}: a Pod's start, p99`, quantile(startsMs, 0.99), 'ms', bounds.startMs),
     shown(`${what}: a Pod's start, median`, quantile(startsMs, 0.5), 'ms'),
     count(`${what}: machines that are not Ready after that`, machines - await readyMachines(client) + failures.length, '', { atMost: 0 }),
-    count(`${what}: watches that broke off`, ended, '', { atMost: 0 }),
+    count(`${what}: machines whose watches broke off meanwhile`, renewed - watchedBefore.renewed, '', { atMost: 0 }),
+    shown(`${what}: what the watches of a machine's network get`, (bytes - watchedBefore.bytes) / machines / load.seconds / 1_000, 'kB/s'),
     count(`${what}: elections meanwhile`, after.term - before.term, '', { atMost: 0 }),
     shown(`${what}: writes of Node status and Leases`, heartbeatsPerSecond, '/s'),
     ratio(`${what}: the same, to the writes while it was filled`, heartbeatsPerSecond / writesPerSecond, { atMost: bounds.heartbeatShare }),

@@ -2,7 +2,7 @@
 // peers' router and takes the machines' addresses as its own. A fourth whole machine follows, and is off until its memory is measured.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { required } from '../../../../../protocol/base/assert.ts'
 import { controlRequest } from '../../../../../node/cli/control-client.ts'
@@ -26,6 +26,15 @@ const upOptions = ['--peers', '4', '--overlay', 'vxlan', '--pod-range', '10.128.
 /** Runs its arguments with the priority that the peers' daemons have, which only root may ask for. */
 const asDaemon = `{ echo ${daemonNice} > /proc/self/autogroup; renice -n ${daemonNice} $$; } > /dev/null 2>&1; exec "$@"`
 
+/** The clients would have machines of their own, so they wait no longer for a processor than the daemons do. Answers how to undo it. */
+function rankClients(): () => void {
+  const file = '/proc/self/autogroup'
+  if (rootless || !existsSync(file)) return () => undefined
+  const before = readFileSync(file, 'utf8').trim().split(' ').at(-1) ?? '0'
+  writeFileSync(file, String(daemonNice))
+  return () => writeFileSync(file, before)
+}
+
 /** What some processes have used. */
 export interface Use {
   readonly processorMs: number
@@ -46,6 +55,7 @@ export class HollowCluster {
   /** In memory: a thousand machines have a thousand disks. */
   readonly #root = mkdtempSync('/dev/shm/shoal-hollow-')
   readonly #hosts: ChildProcess[] = []
+  readonly #unrank = rankClients()
 
   private constructor(peers: BenchCluster, follower: FollowerMemory, clients: readonly Client[]) {
     this.peers = peers
@@ -82,26 +92,34 @@ export class HollowCluster {
     return existsSync(this.logFile) ? readFileSync(this.logFile, 'utf8').slice(-shownLogBytes) : ''
   }
 
-  /** So many machines join by an invitation; they do not run yet. */
-  async join(machines: number): Promise<void> {
+  /** Starts the processes that so many machines need. */
+  async #makeRoom(machines: number): Promise<void> {
     const yard = required(yardPid(this.peers.home), 'the yard')
     required(await this.peers.inNetworkAt(yard, 'ip', 'route', 'replace', 'local', hollowNetwork, 'dev', 'lo'), 'the route to the hollow machines')
+    const log = openSync(this.logFile, 'a')
+    const program = [process.execPath, ...process.execArgv, join(import.meta.dirname, 'host.ts')]
+    const command = ['nsenter', '-t', String(yard), ...(rootless ? ['-U', '--preserve-credentials'] : []), '-n', ...program]
+    // A session for each, as the peers have: Linux shares the processors between sessions first. They end when this process does.
+    while (this.#hosts.length * machinesPerHost < machines) {
+      this.#hosts.push(spawn('sh', ['-c', asDaemon, 'sh', ...command], { stdio: ['ignore', log, log, 'ipc'], detached: true }))
+    }
+  }
+
+  /** So many machines join by an invitation and start. Resolves when each has seen its Node Ready. */
+  async add(machines: number): Promise<void> {
+    await this.#makeRoom(machines)
+    const numbers = Array.from({ length: machines }, (_, number) => number)
     const body = { ttlSeconds: 3_600, uses: machines, role: 'peer' }
     const { invitation } = await controlRequest<{ readonly invitation: string }>(this.socket, { method: 'POST', path: '/tokens', body })
-    const hosts = Math.ceil(machines / machinesPerHost)
-    const log = openSync(this.logFile, 'a')
-    const command = ['-t', String(yard), ...(rootless ? ['-U', '--preserve-credentials'] : []), '-n', process.execPath, ...process.execArgv, join(import.meta.dirname, 'host.ts')]
-    // A session for each, as the peers have: Linux shares the processors between sessions first. They end when this process does.
-    while (this.#hosts.length < hosts) this.#hosts.push(spawn('sh', ['-c', asDaemon, 'sh', 'nsenter', ...command], { stdio: ['ignore', log, log, 'ipc'], detached: true }))
-    const numbers = Array.from({ length: machines }, (_, number) => number)
-    await this.#order((host) => ({ kind: 'join', invitation, root: this.#root, numbers: numbers.filter((number) => number % hosts === host) }))
+    const common = { kind: 'add', invitation, root: this.#root, machines } as const
+    await this.#order((host) => ({ ...common, numbers: numbers.filter((number) => number % this.#hosts.length === host) }))
   }
 
   /** Has all hollow machines do it; answers for all together. */
   async order(order: HostOrder): Promise<HostAnswer> {
     const answers = await this.#order(() => order)
     const sum = (of: (answer: HostAnswer) => number): number => answers.reduce((total, answer) => total + of(answer), 0)
-    return { bytes: sum(({ bytes }) => bytes), ended: sum(({ ended }) => ended), failures: answers.flatMap(({ failures }) => failures) }
+    return { bytes: sum(({ bytes }) => bytes), renewed: sum(({ renewed }) => renewed), failures: answers.flatMap(({ failures }) => failures) }
   }
 
   #order(orderOf: (host: number) => HostOrder): Promise<readonly HostAnswer[]> {
@@ -124,6 +142,7 @@ export class HollowCluster {
   }
 
   async close(): Promise<void> {
+    this.#unrank()
     await Promise.all(this.#hosts.filter((host) => host.kill('SIGKILL')).map((host) => once(host, 'exit')))
     rmSync(this.#root, { recursive: true, force: true })
     await this.peers.close()

@@ -6,9 +6,9 @@ import { HollowMachine } from './machine.ts'
 import { type Received, watchNetwork } from './watches.ts'
 
 export type HostOrder =
-  | { readonly kind: 'join'; readonly invitation: string; readonly root: string; readonly numbers: readonly number[] }
-  | { readonly kind: 'start'; readonly machines: number }
-  | { readonly kind: 'watch'; readonly resourceVersion: string }
+  /** These join and start; the cluster then has so many `machines`. */
+  | { readonly kind: 'add'; readonly invitation: string; readonly root: string; readonly numbers: readonly number[]; readonly machines: number }
+  | { readonly kind: 'watch' }
   | { readonly kind: 'tell' }
 
 export interface HostAnswer extends Readonly<Received> {
@@ -19,24 +19,22 @@ export interface HostAnswer extends Readonly<Received> {
 /** The machines share a thread: if all shook hands at once, each would give up on its handshakes before they were done, again and again. */
 const atOnce = new Slots(4)
 const logger = createLogger('warn')
-const machines: HollowMachine[] = []
 const ways: ServersDeps[] = []
 const failures: string[] = []
-const received: Received = { bytes: 0, ended: 0 }
+const received: Received = { bytes: 0, renewed: 0 }
 
 async function forEach<Item>(items: readonly Item[], act: (item: Item) => Promise<unknown>): Promise<void> {
   await Promise.all(items.map((item) => atOnce.run(() => act(item))))
 }
 
+async function add(machine: HollowMachine, invitation: string, machines: number): Promise<void> {
+  await machine.join(invitation)
+  ways.push(await machine.start(machines, (why) => failures.push(`${machine.name}: ${why}`)))
+}
+
 async function carryOut(order: HostOrder): Promise<void> {
-  if (order.kind === 'join') {
-    machines.push(...order.numbers.map((number) => new HollowMachine(number, order.root, logger)))
-    await forEach(machines, (machine) => machine.join(order.invitation))
-  }
-  if (order.kind === 'start') {
-    await forEach(machines, async (machine) => ways.push(await machine.start(order.machines, (why) => failures.push(`${machine.name}: ${why}`))))
-  }
-  if (order.kind === 'watch') await forEach(ways, (way) => watchNetwork(way, order.resourceVersion, received))
+  if (order.kind === 'add') await forEach(order.numbers, (number) => add(new HollowMachine(number, order.root, logger), order.invitation, order.machines))
+  if (order.kind === 'watch') await forEach(ways, (way) => watchNetwork(way, received))
   process.send?.({ ...received, failures } satisfies HostAnswer)
 }
 

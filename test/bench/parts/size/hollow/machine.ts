@@ -10,7 +10,7 @@ import { Informer } from '../../../../../node/client/informer.ts'
 import { remoteTransport } from '../../../../../node/client/remote-transport.ts'
 import type { ServersDeps } from '../../../../../node/client/remote/servers.ts'
 import { nodes } from '../../../../../node/client/resource-types.ts'
-import { fullPeerHosts } from '../../../../../node/daemon/guests/full-peers.ts'
+import { attachedHosts, fullPeerHosts } from '../../../../../node/daemon/guests/full-peers.ts'
 import { version } from '../../../../../node/daemon/settings.ts'
 import { dialMachine } from '../../../../../node/identity/machine-dial.ts'
 import type { Machine } from '../../../../../node/kubelet/machine.ts'
@@ -35,7 +35,7 @@ import { createGuestEngine } from '../../../../../protocol/engine/guest.ts'
 import { hollowAddress, hollowLabel, hollowName, image } from './objects.ts'
 import { reportPods } from './pods.ts'
 
-const apiPort = 6443
+const apiAt = (host: string): string => `https://${host}:6443`
 const kubeletPort = 10250
 const clock = systemClock()
 const waitedMs = ownThreadWait()
@@ -89,7 +89,8 @@ export class HollowMachine {
     const random = seededRandom(this.#number)
     const way: ServersDeps = {
       clock,
-      servers: () => fullPeerHosts(peer, (bound) => random.integer(bound)).map((host) => `https://${host}:${apiPort}`),
+      servers: () => fullPeerHosts(peer, (bound) => random.integer(bound)).map(apiAt),
+      attached: () => attachedHosts(peer).map(apiAt),
       credentials: () => ({
         ca: peer.identity.authority, certificate: peer.identity.node.certificate, key: peer.identity.node.privateKey,
         dial: (target, refuse) => dialMachine(target, clock, refuse),

@@ -5,7 +5,6 @@ import { connectionLost } from '../../../../../node/client/errors.ts'
 import { outlinesParameter } from '../../../../../node/client/remote/outlines.ts'
 import { Servers, type ServersDeps } from '../../../../../node/client/remote/servers.ts'
 import type { Session } from '../../../../../node/client/remote/session.ts'
-import type { ApiRequest } from '../../../../../node/client/types.ts'
 
 const paths = ['/api/v1/nodes', '/api/v1/services', '/api/v1/namespaces', '/api/v1/persistentvolumes', '/apis/discovery.k8s.io/v1/endpointslices']
 const againMs = 1_000
@@ -13,33 +12,39 @@ const againMs = 1_000
 /** What the watches of many machines have got. */
 export interface Received {
   bytes: number
-  /** Watches that have ended: from then on the peers had less to do than they should. */
-  ended: number
+  /** How often a machine has begun its watches anew, as after a move to another peer. */
+  renewed: number
 }
 
-/** Resolves when the watches have begun, at this version; they go on while the process lives. */
-export async function watchNetwork(way: ServersDeps, resourceVersion: string, received: Received): Promise<void> {
+/** Resolves when the watches have begun; they go on while the process lives. */
+export async function watchNetwork(way: ServersDeps, received: Received): Promise<void> {
   const servers = new Servers(way)
-  const query = { watch: 'true', allowWatchBookmarks: 'true', resourceVersion, [outlinesParameter]: 'true' }
-  const requests = paths.map((path): ApiRequest => ({ method: 'GET', path, query }))
   for (;;) {
     for await (const session of servers.answering()) {
-      const bodies = await begin(session, requests)
+      const bodies = await begin(session)
       if (bodies === undefined) continue
       servers.prefer(session)
-      for (const body of bodies) void drain(body, received)
+      void Promise.race(bodies.map((body) => drain(body, received))).then(() => {
+        servers.close()
+        received.renewed++
+        return watchNetwork(way, received)
+      })
       return
     }
     await delay(way.clock, againMs)
   }
 }
 
-/** All on one connection, for those on another would be left. Undefined if it is lost meanwhile. */
-async function begin(session: Session, requests: readonly ApiRequest[]): Promise<readonly AsyncIterable<Uint8Array>[] | undefined> {
+/** From the present version on, and all on one connection, for those on another would be left. Undefined if it is lost meanwhile. */
+async function begin(session: Session): Promise<readonly AsyncIterable<Uint8Array>[] | undefined> {
   try {
-    return await Promise.all(requests.map(async (request) => {
-      const { code, body } = await session.watch(request, new AbortController().signal)
-      if (code !== 200) throw new Error(`the watch of ${request.path} was answered with ${code}`)
+    const list = await session.send({ method: 'GET', path: '/api/v1/namespaces', query: { limit: '1', resourceVersion: '0' } }, undefined)
+    const resourceVersion = /"resourceVersion":"(\d+)"/.exec(list.text)?.[1]
+    if (list.code !== 200 || resourceVersion === undefined) return undefined
+    const query = { watch: 'true', allowWatchBookmarks: 'true', resourceVersion, [outlinesParameter]: 'true' }
+    return await Promise.all(paths.map(async (path) => {
+      const { code, body } = await session.watch({ method: 'GET', path, query }, new AbortController().signal)
+      if (code !== 200) throw new Error(`the watch of ${path} was answered with ${code}`)
       return body
     }))
   } catch (error) {
@@ -53,7 +58,6 @@ async function drain(body: AsyncIterable<Uint8Array>, received: Received): Promi
   try {
     for await (const chunk of body) received.bytes += chunk.length
   } catch (error) {
-    process.stderr.write(`a watch broke off: ${String(error)}\n`)
+    if (!connectionLost.is(error)) throw error
   }
-  received.ended++
 }
