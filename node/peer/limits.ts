@@ -254,6 +254,8 @@ export const guestAddressesMost = 4
 export const guestsAddressesMost = 2_560
 /** Guests that join or move within this time are named together: for each new certificate all servers of a peer begin anew to encrypt. */
 export const guestNamesMs = 10_000
+/** In a cluster of hundreds it is so long for each member: a certificate costs the more, the more it names. */
+export const guestNamesEachMs = 60
 
 /** A write refused by a full disk is tried again after this long; the engine leads no more meanwhile. */
 export const diskFullRetryMs = 1_000

@@ -100,8 +100,9 @@ export class Listener {
   /** Takes another certificate for new connections, and ends those of clients whose own one no authority vouches for any more. */
   renew(serving: ServingCertificate): void {
     this.#server.setSecureContext(secureContext(serving))
+    // To verify hundreds of clients holds the thread, and most renewals change only the names.
+    if (serving.clientCa !== this.#clientCa) dropUnsigned(this.#sockets, serving.clientCa)
     this.#clientCa = serving.clientCa
-    dropUnsigned(this.#sockets, serving.clientCa)
   }
 
   /** Ends the connections of clients whose certificate counts no more, with all that is open on them. */

@@ -10,7 +10,7 @@ import { createPrivateKeyPem, type KeyedCertificate } from '../../identity/ca.ts
 import { createCsr, renewalDue, validity, type NodeRequest } from '../../identity/certificates.ts'
 import type { StateReader } from '../../store/types.ts'
 import type { PeerIdentity } from '../data-directory.ts'
-import { guestNamesMs, renewAfterMs, renewRetryMs, renewWithinMs } from '../limits.ts'
+import { guestNamesEachMs, guestNamesMs, renewAfterMs, renewRetryMs, renewWithinMs } from '../limits.ts'
 import { peerKeyOf } from '../records.ts'
 import { namesOf } from './signing-rules.ts'
 
@@ -152,7 +152,8 @@ export class Renewal {
     this.#isDone = true
     if (this.#collects) return
     this.#collects = true
-    this.#deps.clock.after(guestNamesMs, () => {
+    const members = this.#deps.identity().file.peers.length
+    this.#deps.clock.after(Math.max(guestNamesMs, members * guestNamesEachMs), () => {
       this.#collects = false
       this.#last = this.#last.then(() => this.#look(true))
     })
