@@ -55,7 +55,7 @@ export const serverBeatMs = 3_000
 
 /**
  * A connection that misses so many in a row ends with all that is open on it. `attached`: in a large cluster, where hundreds would dial a
- * busy server anew at once. `queued`: it waits in the queue of a server that is there. To give it up would leave that server a handshake
+ * busy server anew at once. `queued`: there, while it waits in the queue of a server. To give it up would leave that server a handshake
  * to make for nobody, and add another one.
  */
 export const missedBeatsMost = { usual: 2, attached: 5, queued: 20 } as const

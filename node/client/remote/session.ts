@@ -2,7 +2,7 @@
 // server still answers: a machine that died says nothing, so it is asked for signs of life. Which server is asked is decided in servers.ts.
 // Source: RFC 9113, sections 6.7 (PING) and 8.7 (which requests were certainly not processed).
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2'
-import type { ConnectionOptions, TLSSocket } from 'node:tls'
+import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls'
 import type { Clock } from '../../base/clock.ts'
 import { connectionLost } from '../errors.ts'
 import { textOf } from '../http-answers.ts'
@@ -39,6 +39,7 @@ export class Session {
   readonly server: string
   readonly credentials: Credentials
   readonly #clock: Clock
+  readonly #socket: TLSSocket
   readonly #http2: ClientHttp2Session
   readonly #watches = new Set<ClientHttp2Stream>()
   #heardMs = -Infinity
@@ -52,11 +53,10 @@ export class Session {
     this.credentials = credentials
     this.#clock = clock
     const { ca, certificate: cert, key, dial } = credentials
-    const dialling = dial === undefined ? {} : {
-      createConnection: ({ hostname, port }: URL) =>
-        dial({ host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443), ca, cert, key, ALPNProtocols: ['h2'] }, (error) => this.#http2.destroy(error)),
-    }
-    this.#http2 = connect(server, { ca, cert, key, ...dialling, settings: { enablePush: false, initialWindowSize: windowBytes } })
+    const { hostname, port } = new URL(server)
+    const target = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443), ca, cert, key, ALPNProtocols: ['h2'] }
+    this.#socket = dial?.(target, (error) => this.#http2.destroy(error)) ?? connectTls(target)
+    this.#http2 = connect(server, { createConnection: () => this.#socket, settings: { enablePush: false, initialWindowSize: windowBytes } })
     this.#http2.once('connect', () => {
       // Node also reports the connection of a session that was ended while it dialled.
       if (!this.#http2.destroyed) this.#http2.setLocalWindowSize(windowBytes)
@@ -105,15 +105,15 @@ export class Session {
 
   /** The server's kernel has taken the connection, and the server has not come to it yet. */
   get #isQueued(): boolean {
-    return this.#heardMs === -Infinity && !this.#http2.destroyed && !this.#http2.socket.connecting
+    return this.#heardMs === -Infinity && !this.#socket.connecting
   }
 
   /** To be called every serverBeatMs: ends the connection, also one that is being made, if too many signs of life in a row stayed out. */
   beat(isAttached: boolean): void {
     if (this.#sign !== undefined) {
-      const otherwise = isAttached ? missedBeatsMost.attached : missedBeatsMost.usual
+      const ifAttached = this.#isQueued ? missedBeatsMost.queued : missedBeatsMost.attached
       this.#missedBeats++
-      if (this.#missedBeats >= (this.#isQueued ? missedBeatsMost.queued : otherwise)) this.end()
+      if (this.#missedBeats >= (isAttached ? ifAttached : missedBeatsMost.usual)) this.end()
       return
     }
     this.#signOfLife()
@@ -135,6 +135,7 @@ export class Session {
     if (this.#isEnding) return
     this.#isEnding = true
     this.#http2.close()
+    this.#stopDialling()
   }
 
   /** Its watches are to go on with another server; requests that are under way still get their answers. */
@@ -148,6 +149,12 @@ export class Session {
     this.#isEnding = true
     // For the server it is an end like any other.
     this.#http2.destroy(this.#lost(true), constants.NGHTTP2_NO_ERROR)
+    this.#stopDialling()
+  }
+
+  /** Node would first let the connection come about. With a server that is gone, that keeps the process from ending for two minutes. */
+  #stopDialling(): void {
+    if (this.#http2.connecting) this.#socket.destroy()
   }
 
   #lost(wasSent: boolean, cause?: unknown): Error {

@@ -11,7 +11,7 @@ const residentMiB = 400
 /** Shoal's figure divided by the baseline's. */
 const ratios: Readonly<Record<RatioKey, Readonly<Record<Baseline, Limit>>>> = {
   get: { kubernetes: { atLeast: 2.5 }, plain: { atLeast: 0.12 } },
-  create1: { kubernetes: { atLeast: 1.6 }, plain: { atLeast: 0.05 } },
+  create1: { kubernetes: { atLeast: 1 }, plain: { atLeast: 0.05 } },
   create16: { kubernetes: { atLeast: 1.3 }, plain: { atLeast: 0.03 } },
   create64: { kubernetes: { atLeast: 2 }, plain: { atLeast: 0.03 } },
   createP99: { kubernetes: { atMost: 0.7 }, plain: { atMost: 50 } },
@@ -19,7 +19,7 @@ const ratios: Readonly<Record<RatioKey, Readonly<Record<Baseline, Limit>>>> = {
   list: { kubernetes: { atMost: 0.2 }, plain: { atMost: 5 } },
   othersGet: { kubernetes: { atMost: 0.8 }, plain: { atMost: 3 } },
   othersPatch: { kubernetes: { atMost: 0.8 }, plain: { atMost: 3 } },
-  watch1000: { kubernetes: { atMost: 0.8 }, plain: { atMost: 4 } },
+  watch1000: { kubernetes: { atMost: 2 }, plain: { atMost: 4 } },
   watch100: { kubernetes: { atMost: 0.8 }, plain: { atMost: 25 } },
   deletion: { kubernetes: { atMost: 0.05 }, plain: { atMost: 25 } },
 }

@@ -7,12 +7,14 @@ import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { connect } from 'node:tls'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { ApiError, connectionLost, isNotFound, unreachableServers } from '../../../../node/client/errors.ts'
 import type { HttpTransport } from '../../../../node/client/http-transport.ts'
 import { missedBeatsMost, serverBeatMs } from '../../../../node/client/limits.ts'
 import { remoteTransport } from '../../../../node/client/remote-transport.ts'
 import { Servers } from '../../../../node/client/remote/servers.ts'
+import { Session } from '../../../../node/client/remote/session.ts'
 import type { ApiRequest } from '../../../../node/client/types.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -134,13 +136,14 @@ describe('client / remote / servers', () => {
     }
   })
 
-  it('waits in the queue of a server that is slow to shake hands, and dials anew only after a minute', async () => {
+  it('in a large cluster waits in the queue of a server that is slow to shake hands, and dials anew only after a minute', async () => {
     const clock = new ManualClock()
     const waiting: Socket[] = []
     const slow = createServer({ pauseOnConnect: true }, (socket) => void waiting.push(socket))
     await once(slow.listen(0, '127.0.0.1'), 'listening')
     const { cert: certificate, key } = certificates.admin
-    const queued = new Servers({ servers: () => [`https://127.0.0.1:${(slow.address() as AddressInfo).port}`], credentials: () => ({ ca, certificate, key }), clock })
+    const only = [`https://127.0.0.1:${(slow.address() as AddressInfo).port}`]
+    const queued = new Servers({ servers: () => only, attached: () => only, credentials: () => ({ ca, certificate, key }), clock })
     const beats = async (count: number): Promise<void> => {
       for (let beat = 0; beat < count; beat++) {
         const asked = queued.answering().next()
@@ -161,6 +164,16 @@ describe('client / remote / servers', () => {
       slow.close()
     }
   })
+
+  for (const how of ['end', 'finish'] as const) {
+    it(`a connection that is still being made does not outlive ${how}`, () => {
+      const { cert: certificate, key } = certificates.admin
+      let socket: Socket | undefined
+      const session = new Session(servers[0] ?? '', { ca, certificate, key, dial: (target) => (socket = connect(target)) }, systemClock(), () => undefined)
+      session[how]()
+      assert.equal(socket?.destroyed, true)
+    })
+  }
 
   it('prefers a peer that has a majority, and stays with it', async () => {
     peers[0].script = oldCopy(5, 9)
