@@ -28,18 +28,19 @@ const network = new Network(
 informers.start()
 await network.start()
 await new Promise((resolve) => setTimeout(resolve, Number(delay)))
+setTimeout(() => process.exit(1), 8_000).unref()
 await network.stop()
 await informers.stop()
 process.stdout.write(network.ready() ? 'stopped whole' : 'stopped')
 `
 
-/** What the machine said, and how it ended: it has a few seconds to do so by itself. */
+/** What the machine said, and how it ended: from its stop on, it has a few seconds to do so by itself. */
 function stoppedAfter(delayMs: number): string {
   const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
   const directory = mkdtempSync(join(tmpdir(), 'shoal-network-'))
   const shell = 'ip link set lo up; ip link add lan type veth peer name switch; ip addr add 192.0.2.1/24 dev lan; ip link set lan up; ip link set switch up; exec "$0" --input-type=module -e "$1" "$2" "$3"'
   try {
-    const { stdout, stderr, status } = spawnSync('unshare', [...user, '--net', '--pid', '--fork', '--kill-child', 'sh', '-c', shell, process.execPath, machine, directory, String(delayMs)], { encoding: 'utf8', timeout: 8_000, killSignal: 'SIGKILL' })
+    const { stdout, stderr, status } = spawnSync('unshare', [...user, '--net', '--pid', '--fork', '--kill-child', 'sh', '-c', shell, process.execPath, machine, directory, String(delayMs)], { encoding: 'utf8', timeout: 60_000, killSignal: 'SIGKILL' })
     return `${stdout.replace(' whole', '')}${status === 0 ? ' and ended' : ` and stayed: ${stderr}`}`
   } finally {
     rmSync(directory, { recursive: true })
@@ -47,7 +48,7 @@ function stoppedAfter(delayMs: number): string {
 }
 
 describe('network / network', function () {
-  this.timeout(60_000)
+  this.timeout(300_000)
   it('ends whenever it is stopped', () => {
     const delaysMs = [0, 40, 80, 120, 160, 200, 240, 300]
     deepEqual(delaysMs.map(stoppedAfter), delaysMs.map(() => 'stopped and ended'))
