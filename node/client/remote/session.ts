@@ -56,6 +56,8 @@ export class Session {
     const { hostname, port } = new URL(server)
     const target = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443), ca, cert, key, ALPNProtocols: ['h2'] }
     this.#socket = dial?.(target, (error) => this.#http2.destroy(error)) ?? connectTls(target)
+    // Node would wait for the server to end its side too, which one that is gone never does.
+    this.#socket.once('finish', () => this.#socket.destroy())
     this.#http2 = connect(server, { createConnection: () => this.#socket, settings: { enablePush: false, initialWindowSize: windowBytes } })
     this.#http2.once('connect', () => {
       // Node also reports the connection of a session that was ended while it dialled.
@@ -150,6 +152,8 @@ export class Session {
     // For the server it is an end like any other.
     this.#http2.destroy(this.#lost(true), constants.NGHTTP2_NO_ERROR)
     this.#stopDialling()
+    // What is still to be written to a server that is gone must not keep the process.
+    this.#socket.unref()
   }
 
   /** Node would first let the connection come about. With a server that is gone, that keeps the process from ending for two minutes. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createSecureServer, type Http2SecureServer, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2'
 import { mkdtempSync, rmSync } from 'node:fs'
-import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -172,6 +172,29 @@ describe('client / remote / servers', () => {
       const session = new Session(servers[0] ?? '', { ca, certificate, key, dial: (target) => (socket = connect(target)) }, systemClock(), () => undefined)
       session[how]()
       assert.equal(socket?.destroyed, true)
+    })
+
+    it(`a connection to a server that has fallen silent does not outlive ${how}`, async () => {
+      const line: Socket[] = []
+      const router = createServer({ allowHalfOpen: true }, (near) => {
+        const far = createConnection(Number(new URL(servers[0] ?? '').port), '127.0.0.1')
+        line.push(near, far)
+        near.pipe(far).pipe(near)
+      })
+      await once(router.listen(0, '127.0.0.1'), 'listening')
+      const { cert: certificate, key } = certificates.admin
+      let socket: Socket | undefined
+      const server = `https://127.0.0.1:${(router.address() as AddressInfo).port}`
+      const session = new Session(server, { ca, certificate, key, dial: (target) => (socket = connect(target)) }, systemClock(), () => undefined)
+      try {
+        await eventually('an answer', () => session.answers())
+        for (const end of line) end.unpipe()
+        session[how]()
+        await eventually('the end of its socket', () => socket?.destroyed)
+      } finally {
+        for (const end of line) end.destroy()
+        router.close()
+      }
     })
   }
 
