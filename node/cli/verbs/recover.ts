@@ -54,7 +54,7 @@ async function waitForIncarnation(context: CliContext, flags: Flags, before: num
   throw notReady.make({ what: 'no daemon of the new incarnation answered', seconds: backTimeoutMs / 1000, hint: 'without a supervisor it has to be started by hand: shoal daemon' })
 }
 
-const newKeys = 'The cluster signs by new keys. Make kubeconfigs (`shoal kubeconfig`) and invitations anew, and restart Pods that use the API.'
+const newKeys = 'The cluster signs by new keys. Make kubeconfigs anew now (`shoal kubeconfig`), and invitations too. Restart Pods that use the API.'
 
 export const recoverVerb: Verb = {
   usage: 'recover',

@@ -1,5 +1,5 @@
 // What people rely on in a trusted machine works on a follower, and over the whole round: lost, replaced, back as a follower, a holder again.
-import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
+import { deepEqual, match, notEqual, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import { controlRequest } from '../../../node/cli/control-client.ts'
 import { isCreated, type TestCluster } from '../../support/cluster.ts'
@@ -80,7 +80,7 @@ describe('e2e / holders and followers, at length', function () {
     const [voter = ''] = await named(cluster, lost, 'voter')
     await shoalOn(cluster, voter, 'leave', '--force')
     await servesAs(cluster, lost, 'peer')
-    equal((await cluster.kubectlOn(lost, ['get', 'configmap', 'dear'])).status, 0)
+    await eventually('kubectl at its address', async () => (await cluster.kubectlOn(lost, ['get', 'configmap', 'dear'])).status === 0, 60_000)
     deepEqual(cluster.crashes(), [])
   })
 })

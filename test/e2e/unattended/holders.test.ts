@@ -57,6 +57,8 @@ describe('e2e / holders and followers', function () {
     await cluster.local.killMachine(leader)
     const promoted = await eventually('a successor', () => followers.find((name) => cluster.log(name).includes('this peer serves')), 90_000)
     await servesAs(cluster, promoted, 'peer')
+    // It has its certificate as a holder signed while it starts, and may have to ask twice.
+    await eventually('kubectl at its address', async () => (await cluster.kubectlOn(promoted, ['get', 'pod', 'page'])).status === 0, 60_000)
     const word = await cluster.kubectlOn(promoted, ['get', 'secret', 'word', '-o', 'jsonpath={.data.word}'])
     equal(atob(word.stdout), 'followed', word.stderr)
     for (const name of followers) await serves(cluster.address(name), 80)
