@@ -52,9 +52,9 @@ export function follow<T>(explain: (world: World) => T, tell: (answer: T) => voi
     }
     timer = undefined
     isWaiting = false
-    const beganMs = Date.now()
+    const beganMs = performance.now()
     const answer = explain(new World({ read, kindOf }, clusterNow()))
-    restMs = (Date.now() - beganMs) * restTimes
+    restMs = (performance.now() - beganMs) * restTimes
     runWithin(Math.max(againMs, restMs))
     if (isWaiting) return
     for (const [path, end] of subscriptions) {
