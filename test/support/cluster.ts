@@ -11,6 +11,7 @@ import type { Pod } from '../../node/objects/generated/core-v1.ts'
 import { LocalCluster } from '../../node/cli/local-cluster.ts'
 import { yardPid } from '../../node/cli/machines/yard-process.ts'
 import { isPodReady } from '../../node/objects/pods/lifecycle.ts'
+import { childrenOf, hasEnded } from '../../node/platform/process-table.ts'
 import { eventually } from './eventually.ts'
 import { Kubectl, kubectlPath } from './kubectl.ts'
 
@@ -279,16 +280,29 @@ export class TestCluster {
 
   /** Kills a peer's daemon, keeps its supervisor from starting another while `work` runs, and lets it then. Its Pods live on. */
   async whileDown(name: string, work: () => void | Promise<void>): Promise<void> {
-    const pid = await eventually(`the daemon of ${name}`, async () => (await this.local.pids()).get(name)?.pid)
-    const supervisor = Number(/^PPid:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
-    process.kill(supervisor, 'SIGSTOP')
+    const { pid, supervisor } = await eventually(`the daemon of ${name}`, () => this.#stopSupervisor(name))
     try {
       process.kill(pid, 'SIGKILL')
-      await eventually('its end', () => Promise.resolve(/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'))))
+      await eventually('its end', () => hasEnded(pid))
       await work()
     } finally {
       process.kill(supervisor, 'SIGCONT')
     }
+  }
+
+  /** Stops the supervisor of a peer's daemon. Undefined, with nothing stopped, if there is no daemon at that moment. */
+  async #stopSupervisor(name: string): Promise<{ readonly pid: number; readonly supervisor: number } | undefined> {
+    const { pid, machinePid } = (await this.local.pids()).get(name) ?? {}
+    if (pid === undefined || machinePid === undefined) return undefined
+    const hasDaemon = (parent: number): boolean => childrenOf(parent).includes(pid)
+    const supervisor = childrenOf(machinePid).find(hasDaemon)
+    if (supervisor === undefined) return undefined
+    process.kill(supervisor, 'SIGSTOP')
+    await eventually('its supervisor to stop', () => /^State:\s+T/m.test(readFileSync(`/proc/${supervisor}/status`, 'utf8')))
+    // A daemon that refuses to start ends by itself, and the supervisor may have reaped it before it stopped.
+    if (hasDaemon(supervisor)) return { pid, supervisor }
+    process.kill(supervisor, 'SIGCONT')
+    return undefined
   }
 
   /** Puts what a peer's daemon writes on a small disk of its own, for as long as its machine runs. What it wrote since is lost with the machine. */

@@ -7,6 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { yardId } from '../../../node/cli/machines/yard-process.ts'
+import { childrenOf, killProcess } from '../../../node/platform/process-table.ts'
 import { isCreated, freshHome, report, rootless, run, shoal, TestCluster } from '../../support/cluster.ts'
 import { required } from '../../../protocol/base/assert.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -35,8 +36,6 @@ async function leftOf(home: string): Promise<readonly string[]> {
 }
 
 const pidIn = (home: string, file: string): number => Number(readFileSync(join(home, file), 'utf8'))
-
-const childrenOf = (pid: number): readonly number[] => readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').filter((word) => word !== '').map(Number)
 
 /** Starts `shoal up`, and sends it and the programs that it runs a signal once it has reached a stage. */
 async function signalUp(home: string, signal: NodeJS.Signals, isReached: (said: string) => boolean) {
@@ -205,7 +204,7 @@ wait $!
     await cluster.local.close()
     const { machinePid, pid } = required((await cluster.local.pids()).get('peer-1'), 'peer-1')
     const supervisors = childrenOf(machinePid).filter((child) => !childrenOf(child).includes(pid ?? 0))
-    for (const child of [...supervisors.flatMap(childrenOf), ...childrenOf(machinePid)]) process.kill(child, 'SIGKILL')
+    for (const child of [...supervisors.flatMap(childrenOf), ...childrenOf(machinePid)]) killProcess(child)
     const startMs = performance.now()
     equal((await shoal(home, 'down')).status, 0)
     report('shoal down', startMs)
