@@ -114,6 +114,11 @@ export const maxConnections = 8_192
 export const maxStreamsPerProtocol = 256
 export const inboundPerSecond = 64
 export const maxPendingInbound = 64
+/**
+ * Connections that wait in the kernel until this peer takes them; further ones do not come about, and are dialled again. A busy peer takes
+ * about ten a second. With a longer queue it would reach only connections whose `handshakeMs` is over, and never finish a handshake.
+ */
+export const acceptBacklog = 32
 /** Connections that carry WireGuard's datagrams, at most; a further one is ended. So is one on which WireGuard has said nothing for this long. */
 export const carriedMost = 1_024
 export const carriedSilenceMs = 60_000
@@ -316,6 +321,9 @@ export const tableNewsMs = 200
 /** In a large cluster a holder tells of changes at most this often, and its machines ask unbidden this seldom. */
 export const attachedNewsMs = 3_000
 export const tableAskAttachedMs = 60_000
+
+/** A machine that moves from holder to holder asks because of that at most this often: it moves because they are busy. */
+export const tableAskMovedMs = 15_000
 
 /** A machine that no full peer answers asks so many followers for the table, and others the next time. */
 export const followersAsked = 3

@@ -15,6 +15,8 @@ export interface TimeView {
   /** The agreed time in this machine's state. */
   readonly agreedMs: WallMs
   readonly leader: PeerId | undefined
+  /** `leader` is a holder of a large cluster that only passes the time on, so it need not hear of this machine's clock. */
+  readonly isRelayed?: boolean
   /** Whose clocks count: all members but guests. */
   readonly counted: readonly PeerId[]
 }
@@ -66,7 +68,7 @@ export class Timekeeper {
   #wrong: readonly WrongClock[] = []
   /** The agreed time at the last tick. */
   #agreedMs: WallMs | undefined
-  #asked: { readonly leader: PeerId; readonly atMs: BootMs; readonly machineOffsetMs: number } | undefined
+  #asked: { readonly leader: PeerId; readonly atMs: BootMs; readonly machineOffsetMs: number; readonly isRelayed: boolean } | undefined
   /** While this machine decides: the others' clocks, since when it has gathered them, and since when most of them have shown another time. */
   readonly #readings = new Map<PeerId, { readonly offsetMs: number; readonly atMs: BootMs }>()
   #gathersSinceMs: BootMs | undefined
@@ -146,8 +148,9 @@ export class Timekeeper {
     if (!isVague) this.#take(offsetMs, isSure)
   }
 
-  /** The last question got no answer: the next tick asks again. */
+  /** The last question got no answer: the next tick asks again. A holder that passes the time on is busy, and is not pressed for a known time. */
   unanswered(): void {
+    if (this.isKnown && this.#asked?.isRelayed === true) return
     this.#asked = undefined
   }
 
@@ -169,7 +172,7 @@ export class Timekeeper {
   }
 
   #ask(view: TimeView, hasAgreedMore: boolean): TimeStep | undefined {
-    const { bootMs, machineMs, agreedMs, leader } = view
+    const { bootMs, machineMs, agreedMs, leader, isRelayed = false } = view
     if (leader === undefined) {
       // The same peer may lead again, and has forgotten this clock then.
       this.#asked = undefined
@@ -178,11 +181,12 @@ export class Timekeeper {
     const nowMs = this.nowMs(view)
     const machineOffsetMs = machineMs - bootMs
     const last = this.#asked
-    const hasNews = last?.leader !== leader || Math.abs(machineOffsetMs - last.machineOffsetMs) > jumpMs
+    const isTold = last?.leader === leader || (isRelayed && last?.isRelayed === true)
+    const hasNews = last === undefined || !isTold || Math.abs(machineOffsetMs - last.machineOffsetMs) > jumpMs
     const isInDoubt = !this.isKnown || (hasAgreedMore && !areTogether(agreedMs, nowMs))
     const usualPauseMs = this.#isSure && areTogether(machineMs, nowMs) ? askMs : askWrongMs
     if (!hasNews && bootMs - last.atMs < (isInDoubt ? askUnknownMs : usualPauseMs)) return undefined
-    this.#asked = { leader, atMs: bootMs, machineOffsetMs }
+    this.#asked = { leader, atMs: bootMs, machineOffsetMs, isRelayed }
     return { kind: 'ask', to: leader, report: { machineMs, sureMs: this.#isSure ? nowMs : undefined } }
   }
 

@@ -7,7 +7,7 @@ import type { EngineStatus } from '../../../protocol/engine/types.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { StateStore } from '../../store/types.ts'
-import { followersAsked, tableAskAgainMs, tableAskAttachedMs, tableAskMs } from '../limits.ts'
+import { followersAsked, tableAskAgainMs, tableAskAttachedMs, tableAskMovedMs, tableAskMs } from '../limits.ts'
 import { parseObject, peerKeyOf, readPeer, readPeers } from '../records.ts'
 import type { Reply } from '../writes/asking.ts'
 import { FullPeers } from './full-peers.ts'
@@ -34,6 +34,8 @@ export class Guest {
   /** The one that hears its heartbeats, in a large cluster. */
   #holder: PeerId | undefined
   #isHolderMissed = false
+  /** Runs after a look for a move, and whether there was another move meanwhile. */
+  #rest: { readonly timer: Timer; hasMoved: boolean } | undefined
   #followersAsked = 0
   #isOver = false
 
@@ -88,7 +90,24 @@ export class Guest {
     this.#hasLeader = leader !== undefined
     this.#holder = holder
     this.#deps.peers.attached(holder !== undefined)
-    if (isLost || hasMoved || isInDoubt) void this.look()
+    if (hasMoved && holder !== undefined) this.#lookAfterMove()
+    else if (isLost || hasMoved || isInDoubt) void this.look()
+  }
+
+  /** At once after the first move, and once for all that follow within `tableAskMovedMs`. */
+  #lookAfterMove(): void {
+    if (this.#isOver) return
+    if (this.#rest !== undefined) {
+      this.#rest.hasMoved = true
+      return
+    }
+    const timer = this.#deps.clock.after(tableAskMovedMs, () => {
+      const hasMoved = this.#rest?.hasMoved === true
+      this.#rest = undefined
+      if (hasMoved) this.#lookAfterMove()
+    })
+    this.#rest = { timer, hasMoved: false }
+    void this.look()
   }
 
   /** Asks now, and goes on asking. */
@@ -110,6 +129,7 @@ export class Guest {
   end(why: 'stopped' | 'removed'): void {
     this.#isOver = true
     this.#next?.cancel()
+    this.#rest?.timer.cancel()
     this.#writes.end(why)
   }
 }

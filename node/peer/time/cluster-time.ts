@@ -128,7 +128,8 @@ export class ClusterTime {
     const leads = leader()
     // An attached machine asks its holder. Only with a wrong clock does it ask the leader, who names such clocks to all.
     const isWrong = this.#keeper.isKnown && !areTogether(clock.machine.wallMs(), clock.wallMs())
-    return this.#viewUnder(leads === undefined || isWrong ? leads : (attachment?.()?.holders[0] ?? leads))
+    const holder = leads === undefined || isWrong ? undefined : attachment?.()?.holders[0]
+    return { ...this.#viewUnder(holder ?? leads), isRelayed: holder !== undefined }
   }
 
   #viewUnder(leader: PeerId | undefined): TimeView {

@@ -20,7 +20,7 @@ import { listenFailed } from '../errors.ts'
 import { gateRegistrar, whenAdmitted } from './gate.ts'
 import { GossipStreams } from './gossip-streams.ts'
 import {
-  addressDialTimeoutMs, dialTimeoutMs, frameMaxBytes, gossipBeatMs, gossipBeatsKept, gossipRestMs, handshakeMs, inboundPerSecond, keepAliveMs, maxConnections, maxPendingInbound, maxStrangers,
+  acceptBacklog, addressDialTimeoutMs, dialTimeoutMs, frameMaxBytes, gossipBeatMs, gossipBeatsKept, gossipRestMs, handshakeMs, inboundPerSecond, keepAliveMs, maxConnections, maxPendingInbound, maxStrangers,
   maxStreamsPerProtocol, requestTimeoutMs,
 } from '../limits.ts'
 import { heardOnly } from './heard-only.ts'
@@ -60,7 +60,8 @@ export interface HostEvents {
 
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs } as const
 /** libp2p would end a connection after two silent minutes. Among many peers most are silent for longer, and would be made again and again. */
-const tcpOptions = { dialOpts: socketOptions, listenOpts: socketOptions, inboundSocketInactivityTimeout: 0, outboundSocketInactivityTimeout: 0 } as const
+const neverInactive = { inboundSocketInactivityTimeout: 0, outboundSocketInactivityTimeout: 0 } as const
+const tcpOptions = { dialOpts: socketOptions, listenOpts: socketOptions, backlog: acceptBacklog, ...neverInactive } as const
 
 export class Host {
   readonly #node: Node

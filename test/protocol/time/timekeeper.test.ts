@@ -116,6 +116,22 @@ describe('protocol / time', () => {
     assert.equal(keeper.nowMs({ bootMs: 8 * hour, machineMs: 0 }), beginMs + 8 * hour)
   })
 
+  it('is not asked anew by a machine that has it, if its holder is silent or another one', () => {
+    const keeper = new Timekeeper('g')
+    const tick = (bootMs: number, leader: string, isRelayed = true) =>
+      keeper.tick({ bootMs, machineMs: beginMs + bootMs, agreedMs: beginMs, leader, isRelayed, counted: ['a', 'b', 'c'] })?.kind
+    assert.equal(tick(0, 'a'), 'ask')
+    keeper.unanswered()
+    assert.equal(tick(1, 'b'), 'ask')
+    keeper.answered({ timeMs: beginMs, isSure: true, wrong: [] }, 1, 1)
+    assert.equal(tick(1_000, 'c'), undefined)
+    assert.equal(tick(askMs + 1, 'c'), 'ask')
+    keeper.unanswered()
+    assert.equal(tick(askMs + 1_000, 'a'), undefined)
+    // The leader judges the clocks, and has to hear of this one.
+    assert.equal(tick(askMs + 2_000, 'b', false), 'ask')
+  })
+
   it('is not set back to 1970 by a single machine that starts then, and has its last write only in the log', () => {
     const keeper = new Timekeeper('a')
     const view = { bootMs: 0, machineMs: 0, agreedMs: 0, leader: 'a', counted: ['a'] }

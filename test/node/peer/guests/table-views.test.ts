@@ -6,8 +6,8 @@ import { FullPeers } from '../../../../node/peer/guests/full-peers.ts'
 import { GuestDesk } from '../../../../node/peer/guests/guest-desk.ts'
 import { GuestTable } from '../../../../node/peer/guests/guest-table.ts'
 import { Guest } from '../../../../node/peer/guests/guest.ts'
-import { tableQuestion } from '../../../../node/peer/guests/table-messages.ts'
-import { attachedNewsMs, tableNewsMs } from '../../../../node/peer/limits.ts'
+import { tableAnswer, tableQuestion } from '../../../../node/peer/guests/table-messages.ts'
+import { attachedNewsMs, tableAskMovedMs, tableNewsMs } from '../../../../node/peer/limits.ts'
 import { clusterKey, levelKeyOf, levelsPrefix, peerKeyOf, putJson, readPeers, upgradeReportKeyOf, upgradeReportsPrefix } from '../../../../node/peer/records.ts'
 import type { Reply } from '../../../../node/peer/writes/asking.ts'
 import { memoryStore } from '../../../../node/store/memory.ts'
@@ -104,6 +104,30 @@ describe('peer / guests / table of a large cluster', () => {
     assert.deepEqual(away.store.range(upgradeReportsPrefix).items.map(({ key }) => key), [upgradeReportKeyOf('f0')])
     assert.notEqual(away.store.get(levelKeyOf('f0')), undefined)
     assert.equal(new Guest({ ...deps, store: present.store, isShort: true }, 'f5').answer(tableQuestion([])), undefined)
+  })
+
+  it('a machine that moves from holder to holder asks at once, and later once for all further moves', async () => {
+    const { clock, machine } = made(10)
+    const { store, look } = machine('f0', true)
+    await look()
+    let questions = 0
+    const ask = (): Promise<Reply> => {
+      questions++
+      return Promise.resolve({ frame: tableAnswer([], [], { timeMs: clock.wallMs(), leader: 'ant' }) })
+    }
+    const guest = new Guest({ clock, ask, store, peers: new FullPeers({ clock, ask, peers: () => ['ant'] }), changed: () => undefined }, 'f0')
+    const moveTo = async (holder: string): Promise<void> => {
+      guest.told({ leader: 'ant', attachment: { holders: [holder], machines: [] }, members: [] })
+      await turn()
+    }
+    for (const holder of ['ant', 'bee', 'cow', 'ant', 'bee']) await moveTo(holder)
+    assert.equal(questions, 1)
+    clock.advance(tableAskMovedMs)
+    await turn()
+    assert.equal(questions, 2)
+    clock.advance(tableAskMovedMs)
+    await moveTo('cow')
+    assert.equal(questions, 3)
   })
 
   it('a holder tells a change only to those of its machines whose table it is, and many changes together', async () => {

@@ -1,10 +1,11 @@
 // Connections of real hosts on loopback with peers that are late or silent.
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { connect, createServer, type Server, Socket } from 'node:net'
 import { mock } from 'node:test'
 import { createPeerKey } from '../../../../node/identity/peer-key.ts'
-import { addressDialTimeoutMs, handshakeMs } from '../../../../node/peer/limits.ts'
+import { acceptBacklog, addressDialTimeoutMs, handshakeMs } from '../../../../node/peer/limits.ts'
 import { Host } from '../../../../node/peer/wire/host.ts'
 import { Trust } from '../../../../node/peer/wire/trust.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -101,6 +102,17 @@ describe('peer / host', function () {
     await ant.host.stop()
     await Promise.all([refused, closed])
     ok(performance.now() - startMs < handshakeMs / 2)
+  })
+
+  it('lets only few connections wait while it is busy', async () => {
+    const [ant] = await two()
+    const port = ant.host.addresses()[0]?.split('/')[4]
+    // This process takes none of them while it waits for the other.
+    const crowd = `let taken = 0
+      for (let one = 0; one < ${4 * acceptBacklog}; one++) require('node:net').connect(${port}, '127.0.0.1', () => taken++)
+      setTimeout(() => setImmediate(() => process.stdout.write(String(taken), () => process.exit())), 300)`
+    const taken = Number(execFileSync(process.execPath, ['-e', crowd], { encoding: 'utf8' }))
+    ok(taken >= acceptBacklog && taken <= acceptBacklog + 1, `${taken} wait`)
   })
 
   it('has no connection with an id that is none', async () => {
