@@ -15,11 +15,12 @@ import { countHeartbeats, createPods, createServices, measureLoad } from './holl
 import { hollowLabel } from './hollow/objects.ts'
 import { runPart } from './part.ts'
 
-const bounds = { writeMs: 1_000, startMs: 5_000, heartbeatShare: 0.05 } as const
+const bounds = { writeMs: 1_000, startMs: 5_000, heartbeatShare: 0.05, wholeSeconds: 120 } as const
 /** All machines share this one's cores. Beyond some 400 for each, these are saturated while the machines join. */
 const machinesPerCore = 250
 const shapes = { full: { machines: Math.min(1_000, machinesPerCore * availableParallelism()), loadSeconds: 60 }, quick: { machines: 20, loadSeconds: 10 } } as const
 const podsPerMachine = 30
+const afterLossSeconds = 20
 const stepMostSeconds = 600
 const lookEveryMs = 2_000
 
@@ -73,12 +74,36 @@ async function grow(cluster: HollowCluster, client: Client, machines: number): P
   return (Number(last) - Number(first)) / filling.seconds
 }
 
+/** A third of the machines moves to the other two peers, and returns when the killed one has read its state. */
+async function loseLeader(cluster: HollowCluster, machines: number, what: string): Promise<readonly Figure[]> {
+  const { local } = cluster.peers
+  const { leader } = await local.status(required(cluster.follower.holders[0], 'a peer'))
+  const client = required(cluster.clients[cluster.follower.holders.indexOf(leader)], 'a client of the leader')
+  const namespace = 'after-loss'
+  await client.resource(namespaces).create({ metadata: { name: namespace } })
+  const isWhole = async (): Promise<boolean> => {
+    const { peers } = await controlRequest<ClusterStatus>(local.machine(leader).socket, { path: '/status', timeoutMs: 30_000 })
+    const isAlive = peers.every(({ state }) => state === 'alive')
+    return isAlive && await readyMachines(client) === machines
+  }
+  const lost = await step(cluster, 'the daemon of the leader is killed', async () => {
+    await local.killDaemon(leader)
+    return secondsUntil(performance.now(), bounds.wholeSeconds, isWhole, lookEveryMs)
+  })
+  const { result } = await step(cluster, 'the load after that', () => measureLoad(cluster.clients, afterLossSeconds, namespace))
+  return [
+    timer(`${what}: the leader's daemon is killed, until it serves and all machines are Ready`, lost.result, 's', bounds.wholeSeconds),
+    shown(`${what}: a write right after that, p99`, quantile(result.writesMs, 0.99), 'ms'),
+    shown(`${what}: a write right after that, median`, quantile(result.writesMs, 0.5), 'ms'),
+  ]
+}
+
 async function measure(cluster: HollowCluster, machines: number, loadSeconds: number): Promise<readonly Figure[]> {
   const client = required(cluster.clients[0], 'a client')
   const writesPerSecond = await grow(cluster, client, machines)
   const heartbeats = await countHeartbeats(client)
   const [before, watchedBefore] = [await statusOf(cluster), await cluster.order({ kind: 'tell' })]
-  const load = await step(cluster, 'the load', () => measureLoad(cluster.clients, loadSeconds))
+  const load = await step(cluster, 'the load', () => measureLoad(cluster.clients, loadSeconds, 'default'))
   const heartbeatsPerSecond = await heartbeats() / load.seconds
   const [after, use, { failures, renewed, bytes }] = [await statusOf(cluster), await cluster.use(), await cluster.order({ kind: 'tell' })]
   for (const failure of failures) process.stderr.write(`${failure}\n`)
@@ -100,6 +125,7 @@ async function measure(cluster: HollowCluster, machines: number, loadSeconds: nu
     shown(`${what}: memory of the largest peer`, Math.max(...use.daemons.map(({ memoryMiB }) => memoryMiB)), 'MiB'),
     shown(`${what}: memory of the hollow machines`, sum(use.hosts, 'memoryMiB'), 'MiB'),
     ...await cluster.follower.figures(what),
+    ...await loseLeader(cluster, machines, what),
   ]
 }
 

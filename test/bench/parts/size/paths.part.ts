@@ -8,6 +8,7 @@ import { machineCounts, runPart } from './part.ts'
 
 const settleMs = 15_000
 const countMs = 5_000
+const processorSamples = 3
 const stepMs = 100
 /** So many pairs of machines begin to talk. */
 const newPairs = 20
@@ -44,14 +45,24 @@ function beginToTalk(fleet: Fleet): Pick<Costs, 'lost' | 'directMs'> {
   return { lost, directMs }
 }
 
+/** For each machine and virtual second. The least of some samples: one is only milliseconds long, and a garbage collection can double it. */
+function processorMsOf(fleet: Fleet, size: number): number {
+  const samples = Array.from({ length: processorSamples }, () => {
+    const began = process.cpuUsage()
+    fleet.lab.run(countMs)
+    const { user, system } = process.cpuUsage(began)
+    return (user + system) / 1_000
+  })
+  return Math.min(...samples) / size / (countMs / 1_000)
+}
+
 function measure(size: number): Costs {
   const fleet = new Fleet(1, size)
   const { lab, others } = fleet
   fleet.talk()
   lab.run(settleMs)
-  const began = process.cpuUsage()
   const rates = fleet.messageRates(countMs)
-  const { user, system } = process.cpuUsage(began)
+  const processorMs = processorMsOf(fleet, size)
   const before = others.map(pathCount)
   lab.add('restricted', 'follower')
   lab.run(1_000)
@@ -59,7 +70,7 @@ function measure(size: number): Costs {
     paths: Math.max(...before),
     messages: Math.max(...others.map((machine) => rates.get(machine) ?? 0)),
     hubMessages: Math.max(...rates.values()),
-    processorMs: (user + system) / 1_000 / size / (countMs / 1_000),
+    processorMs,
     gained: others.filter((machine, at) => pathCount(machine) > (before[at] ?? 0)).length,
     ...beginToTalk(fleet),
   }
@@ -79,8 +90,9 @@ function figuresOf(size: number, costs: Costs, ofTen: Costs): readonly Figure[] 
 }
 
 await runPart((options) => {
-  // Once before, so that the smallest does not pay for compiling.
+  // Once before, so that no size pays for compiling. Small and large clusters run different code.
   measure(10)
+  measure(100)
   const measured = machineCounts(options).map((size) => ({ size, costs: measure(size) }))
   const ofTen = required(measured[0], 'the smallest size').costs
   return measured.flatMap(({ size, costs }) => figuresOf(size, costs, ofTen))

@@ -26,7 +26,6 @@ const podsPerSecond = 5
 const writesPerSecond = 10
 /** What is not done so long after the last was begun counts as never. */
 const patienceSeconds = 30
-const namespace = 'default'
 
 const range = (length: number): readonly number[] => Array.from({ length }, (_, number) => number)
 const turnOf = (clients: readonly Client[], number: number): Client => required(clients[number % clients.length], 'a client')
@@ -96,8 +95,8 @@ export interface Latencies {
   readonly startsMs: readonly number[]
 }
 
-/** Starts Pods and writes for so many seconds, at each peer in turn. */
-export async function measureLoad(clients: readonly Client[], seconds: number): Promise<Latencies> {
+/** Starts Pods and writes for so many seconds, at each peer in turn, in a namespace that has no Pods yet. */
+export async function measureLoad(clients: readonly Client[], seconds: number, namespace: string): Promise<Latencies> {
   const [writesMs, writes]: [number[], Promise<unknown>[]] = [[], []]
   const timed = (write: Promise<unknown>): void => {
     const number = writesMs.push(Number.POSITIVE_INFINITY) - 1
