@@ -59,18 +59,19 @@ function clusterJobs(folder: string, longest: readonly string[]): readonly Job[]
   })
 }
 
-/** e2e-all-nats has eleven peers, which need two cores for themselves. */
-const withCoresOfItsPeers = (job: Job): Job => (job.name === 'e2e-all-nats' ? { ...job, cores: 2 } : job)
+/** These need two cores for themselves: the first has eleven peers, and the others copy and pack all of node_modules. */
+const heavy = ['e2e-all-nats', 'e2e-installed', 'e2e-packed']
+const withCoresItNeeds = (job: Job): Job => (heavy.includes(job.name) ? { ...job, cores: 2 } : job)
 
 const named = (jobs: readonly Job[], ...names: readonly string[]): readonly Job[] => jobs.filter(({ name }) => names.includes(name))
 
 const cluster = [...clusterJobs('test/e2e', ['faults']), containerd]
-const apartClusters = clusterJobs('test/e2e/apart', ['installed', 'packed', 'machine', 'pods', 'disks', 'upgrade', 'policies'])
+const apartClusters = clusterJobs('test/e2e/apart', ['installed', 'packed', 'machine', 'pods', 'disks', 'upgrade', 'policies']).map(withCoresItNeeds)
 const packaged = named(apartClusters, 'e2e-packaged-machines')
-/** They copy and pack all of node_modules. e2e-upgrade and e2e-debian-package are their sample. */
-const installations = named(apartClusters, 'e2e-installed', 'e2e-packed')
+/** Too long for CI. e2e-upgrade and e2e-debian-package are the sample of the first two, and test/tidy that of the recipes. */
+const longApart = named(apartClusters, 'e2e-installed', 'e2e-packed', 'e2e-recipes')
 /** Only root can have routers and tunnels between machines, and links on the host. */
-const allRootClusters = clusterJobs('test/e2e/root', ['overlay', 'moving-machines', 'anywhere']).map(withCoresOfItsPeers)
+const allRootClusters = clusterJobs('test/e2e/root', ['overlay', 'moving-machines', 'anywhere']).map(withCoresItNeeds)
 /** The sample for CI. */
 const rootClusters = named(allRootClusters, 'e2e-moving-machines', 'e2e-anywhere', 'e2e-nats')
 const longRootClusters = allRootClusters.filter((job) => !rootClusters.includes(job))
@@ -134,9 +135,9 @@ const ifRoot = (...jobs: readonly Job[]): readonly Job[] => (isRoot ? jobs : [])
 
 const npmTest = [types, sim, unit, ...cluster]
 /** What CI runs whole. */
-const whole = [...npmTest, ...ifRoot(asUser, browser), ...sitesSample, ...withRealPrograms.filter((job) => !isLong(job)), ...apart.filter((job) => !installations.includes(job))]
+const whole = [...npmTest, ...ifRoot(asUser, browser), ...sitesSample, ...withRealPrograms.filter((job) => !isLong(job)), ...apart.filter((job) => !longApart.includes(job))]
 /** What is too long for CI. */
-const long = [mutants, membershipScale, crowd, ...ifRoot(...packaged), chaos, ...installations, ...longSites, ...withRealPrograms.filter(isLong), ...ifRoot(...longRootClusters, addSample, add, compose, machines)]
+const long = [mutants, membershipScale, crowd, ...ifRoot(...packaged), chaos, ...longApart, ...longSites, ...withRealPrograms.filter(isLong), ...ifRoot(...longRootClusters, addSample, add, compose, machines)]
 
 /** Groups of jobs, in the order in which they start. The name of a job is a part as well. */
 export const parts: { readonly [name: string]: readonly Job[] } = {
