@@ -86,13 +86,11 @@ async function loseLeader(cluster: HollowCluster, machines: number, what: string
     const isAlive = peers.every(({ state }) => state === 'alive')
     return isAlive && await readyMachines(client) === machines
   }
-  const lost = await step(cluster, 'the daemon of the leader is killed', async () => {
-    await local.killDaemon(leader)
-    return secondsUntil(performance.now(), bounds.wholeSeconds, isWhole, lookEveryMs)
-  })
+  await local.killDaemon(leader)
+  const wholeSeconds = await secondsUntil(performance.now(), bounds.wholeSeconds, isWhole, lookEveryMs)
   const { result } = await step(cluster, 'the load after that', () => measureLoad(cluster.clients, afterLossSeconds, namespace))
   return [
-    timer(`${what}: the leader's daemon is killed, until it serves and all machines are Ready`, lost.result, 's', bounds.wholeSeconds),
+    timer(`${what}: the leader's daemon is killed, until it serves and all machines are Ready`, wholeSeconds, 's', bounds.wholeSeconds),
     shown(`${what}: a write right after that, p99`, quantile(result.writesMs, 0.99), 'ms'),
     shown(`${what}: a write right after that, median`, quantile(result.writesMs, 0.5), 'ms'),
   ]

@@ -20,6 +20,7 @@ import { followerLabel } from '../../../../../node/objects/guest-nodes.ts'
 import { isNodeReady } from '../../../../../node/objects/pods/shutdown.ts'
 import { multiaddrOf, usualPort } from '../../../../../node/peer/addresses.ts'
 import { DataDirectory } from '../../../../../node/peer/data-directory.ts'
+import { joinUnreachable } from '../../../../../node/peer/errors.ts'
 import { joinCluster } from '../../../../../node/peer/joining/join.ts'
 import { Peer } from '../../../../../node/peer/peer.ts'
 import { startInline } from '../../../../../node/peer/thread/inline-thread.ts'
@@ -37,6 +38,7 @@ import { reportPods } from './pods.ts'
 
 const apiAt = (host: string): string => `https://${host}:6443`
 const kubeletPort = 10250
+const joinAttempts = 3
 const clock = systemClock()
 const waitedMs = ownThreadWait()
 
@@ -77,8 +79,15 @@ export class HollowMachine {
     this.#logger = logger.child('daemon', { name: this.name })
   }
 
-  async join(invitation: string): Promise<void> {
-    await joinCluster(this.#directory, invitation, { name: this.name, addresses: this.#multiaddrs, hosts: [this.#address], zone: '' }, clock)
+  /** Tries again as a person would if no peer answers: saturated peers take no connections. */
+  async join(invitation: string, attempts = joinAttempts): Promise<void> {
+    try {
+      await joinCluster(this.#directory, invitation, { name: this.name, addresses: this.#multiaddrs, hosts: [this.#address], zone: '' }, clock)
+    } catch (error) {
+      if (!joinUnreachable.is(error) || attempts === 1) throw error
+      this.#logger.warn('no peer answered, and the machine tries to join again')
+      await this.join(invitation, attempts - 1)
+    }
   }
 
   /** Resolves when its Node is Ready, with how it reaches the API. `machines`: how many the cluster has. `failed` hears why it cannot go on. */
