@@ -59,6 +59,8 @@ export class Spreading {
   #fetchOpen = false
   /** Which entry is asked for, and since when. */
   #stuck: { readonly at: LogIndex; readonly sinceMs: BootMs } = { at: 0, sinceMs: 0 }
+  /** Who brought the last entries and has more, from this index on. */
+  #source: { readonly peer: PeerId; readonly from: LogIndex } | undefined
   #snapshotMs: BootMs = -Infinity
   #nextDigestMs: BootMs = 0
   #nowMs: BootMs = 0
@@ -263,23 +265,40 @@ export class Spreading {
 
   /** Mirror: asks some peer for what lies between its log and the first run it holds, or the newest index it heard of. */
   #fillHole(nowMs: BootMs): void {
-    const { raft, outbox, random } = this.#deps
+    const { raft, outbox } = this.#deps
     const from = raft.commit + 1
     if (this.#wanted < from || this.#fed() || !raft.hasRoom || this.#subscription.isBringing) return
     const retryMs = limits.fetchRetryMs + limits.fetchRoundTrips * this.#roundTripMs
     if (this.#fetchOpen && nowMs - this.#fetchedMs < retryMs) return
     if (this.#stuck.at !== from) this.#stuck = { at: from, sinceMs: nowMs }
-    const peers = this.#deps.reachable(nowMs - this.#stuck.sinceMs >= limits.stuckMs)
-    if (peers.length === 0) return
-    // Anybody but the leader has it as well as the leader, and more time.
-    const others = peers.filter((peer) => peer !== raft.leader)
-    const to = random.pick(others.length > 0 ? others : peers)
+    const to = this.#takeSource(from) ?? this.#anybody(nowMs - this.#stuck.sinceMs >= limits.stuckMs)
+    if (to === undefined) return
     let until = this.#wanted
     for (const first of this.#held.keys()) if (first > from) until = Math.min(until, first - 1)
     this.#fetchOpen = true
     this.#fetchedMs = nowMs
     this.#askedMs.set(to, nowMs)
     outbox.spreading(to, { kind: 'fetch', from, to: until })
+  }
+
+  /**
+   * The peer that brought the entries before `from`, if the table that they lead to does not have it. A newcomer goes through the tables
+   * of the past, whose members may all be gone: it would wait `stuckMs` for them after every answer.
+   */
+  #takeSource(from: LogIndex): PeerId | undefined {
+    const source = this.#source
+    this.#source = undefined
+    if (source?.from !== from || this.#deps.speaksForLog(source.peer)) return undefined
+    return this.#deps.reachable(true).includes(source.peer) ? source.peer : undefined
+  }
+
+  #anybody(isStuck: boolean): PeerId | undefined {
+    const { raft, random, reachable } = this.#deps
+    const peers = reachable(isStuck)
+    if (peers.length === 0) return undefined
+    // Anybody but the leader has it as well as the leader, and more time.
+    const others = peers.filter((peer) => peer !== raft.leader)
+    return random.pick(others.length > 0 ? others : peers)
   }
 
   step(from: PeerId, message: SpreadingMessage, nowMs: BootMs): void {
@@ -322,7 +341,9 @@ export class Spreading {
     if (this.#fed()) return
     this.#fetchOpen = false
     this.want(message.commit)
+    const had = raft.commit
     this.feed(message.entries, nowMs)
+    if (had < raft.commit && raft.commit < message.commit) this.#source = { peer: from, from: raft.commit + 1 }
     if (message.entries.length > 0) {
       this.#fillHole(nowMs)
     } else if (message.firstKept > raft.commit + 1 && nowMs - this.#snapshotMs >= limits.snapshotRetryMs) {

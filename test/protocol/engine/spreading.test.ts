@@ -27,7 +27,7 @@ function mirror(options: RaftOptions = {}, stranger?: string, mayHold = true): {
   const outbox = new Outbox()
   const random = seededRandom(2)
   const tree = { mayBeParent: () => true, leadership: () => undefined, toldOf: () => undefined }
-  const spreading = new Spreading({ ...tree, self: 'm', cluster, raft, outbox, random, reachable: (isStuck) => (isStuck === true && stranger !== undefined ? [stranger] : ['p']), mirrors: () => [], heard: () => true, speaksForLog: () => true, mayHold: () => mayHold })
+  const spreading = new Spreading({ ...tree, self: 'm', cluster, raft, outbox, random, reachable: (isStuck) => (isStuck === true && stranger !== undefined ? [stranger] : ['p']), mirrors: () => [], heard: () => true, speaksForLog: (peer) => peer !== stranger, mayHold: () => mayHold })
   return { raft, outbox, spreading }
 }
 
@@ -115,6 +115,21 @@ describe('protocol / engine / spreading', () => {
       return outbox.take().send.find(({ message }) => message.zone === 'spreading' && message.body.kind === 'fetch')?.to
     }
     assert.deepEqual([0, stuckMs - 1, 2 * stuckMs].map(asked), ['p', 'p', 'x'])
+  })
+
+  it('goes on with the stranger that helped, as long as that one brings more', () => {
+    const { outbox, spreading } = mirror({}, 'x')
+    const asked = (): readonly string[] => outbox.take().send.filter(({ message }) => message.body.kind === 'fetch').map(({ to }) => to)
+    const brings = (first: number, last: number): void => spreading.step('x', { kind: 'fetched', entries: entries(first, last), commit: 9, firstKept: 1 }, stuckMs)
+    spreading.askAround(0)
+    spreading.askAround(stuckMs)
+    assert.deepEqual(asked(), ['p', 'x'])
+    brings(1, 3)
+    brings(4, 6)
+    assert.deepEqual(asked(), ['x', 'x'])
+    // What it has brought already does not help.
+    brings(4, 6)
+    assert.deepEqual(asked(), ['p'])
   })
 
   it('asks for a whole state where the others have cut their logs', () => {
