@@ -60,7 +60,13 @@ describe('peer / carried datagrams', function () {
   it('connections that say nothing are bounded, and keep out neither peers nor datagrams', async () => {
     const carrying = dial()
     await echoed(carrying, framesGreeting, Buffer.from('\0\u0001a'))
-    const silent = Array.from({ length: 2 * maxPendingInbound }, () => dial().resume())
+    const silent: Socket[] = []
+    // One after the other: more at once than `acceptBacklog` would not get past the kernel.
+    while (silent.length < 2 * maxPendingInbound) {
+      const socket = dial().resume()
+      silent.push(socket)
+      await once(socket, 'connect')
+    }
     await eventually('the oldest to be ended', () => silent.filter(({ destroyed }) => destroyed).length >= maxPendingInbound)
     ok(await client.open(server.id, server.host.addresses(), '/test'))
     equal(await echoed(carrying, Buffer.from('\0\u0001b')), 'b')
