@@ -47,6 +47,12 @@ export const httpHeadersTimeoutMs = 65_000
 /** Time for a connection to a full peer, and for a sign of life before a request goes out on one; then the next peer is asked. */
 export const serverAnswersWithinMs = 1_500
 
+/**
+ * The same for a holder to which the machine is attached, and which is therefore known to live. Shorter: one that is busy for a moment, as
+ * when it takes over the controllers, sends all its machines to the others with their handshakes and watches, and those fall behind in turn.
+ */
+export const holderAnswersWithinMs = 12_000
+
 /** A connection that was heard this recently is used without asking for a sign of life. */
 export const serverHeardLatelyMs = 1_000
 

@@ -83,6 +83,13 @@ export const asleepMs = 3_000
 export const redialFirstMs = 100
 export const redialMostMs = 3_000
 
+/**
+ * The same in a large cluster, if a holder breaks the handshake off. Shorter: its machines keep it overloaded with handshakes of which none
+ * ends in time; longer: they return late.
+ */
+export const redialOverloadedFirstMs = 2_000
+export const redialOverloadedMostMs = 30_000
+
 /** A stream that lived this long and then broke is dialled anew after so little: a peer that lives answers before it is suspected. */
 export const steadyStreamMs = 1_000
 export const redialBrokenMs = 10

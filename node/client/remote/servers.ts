@@ -6,7 +6,7 @@ import { randomInt } from 'node:crypto'
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
 import { connectionLost } from '../errors.ts'
-import { serverBeatMs } from '../limits.ts'
+import { holderAnswersWithinMs, serverAnswersWithinMs, serverBeatMs } from '../limits.ts'
 import type { ApiRequest } from '../types.ts'
 import { type Credentials, Session } from './session.ts'
 
@@ -52,7 +52,7 @@ export class Servers {
     signal.throwIfAborted()
     const left = this.#inOrder()
     for (let many = 1; left.length > 0 && !this.#isClosed; many *= 4) {
-      const tried = left.splice(0, many).map((server) => this.#sessionTo(server)).map((session) => ({ session, answers: session.answers() }))
+      const tried = left.splice(0, many).map((server) => this.#sessionTo(server)).map((session) => ({ session, answers: this.#answers(session) }))
       for (const { session, answers } of tried) {
         const isThere = await unlessAborted(answers, signal)
         signal.throwIfAborted()
@@ -75,6 +75,16 @@ export class Servers {
     this.#isClosed = true
     this.#beats?.cancel()
     for (const session of this.#open) session.end()
+  }
+
+  /** Waits in steps: if a holder's machine dies, membership attaches this one elsewhere, and the wait ends. */
+  async #answers(session: Session): Promise<boolean> {
+    for (let withinMs = serverAnswersWithinMs; withinMs <= holderAnswersWithinMs; withinMs += serverAnswersWithinMs) {
+      if (await session.answers(withinMs)) return true
+      const isAttached = this.#deps.attached?.().includes(session.server) ?? false
+      if (!session.isOpen || !isAttached) break
+    }
+    return false
   }
 
   /** After the attached ones the others come in any order, so that the machines of a server that died spread over all that are left. */

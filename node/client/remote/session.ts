@@ -88,15 +88,15 @@ export class Session {
   }
 
   /**
-   * Whether the server answers. False when it has not for serverAnswersWithinMs, which does not end what is open: who asks after others
+   * Whether the server answers. False when it has not for `withinMs`, which does not end what is open: who asks after others
    * have waited that long is told at once.
    */
-  async answers(): Promise<boolean> {
+  async answers(withinMs = serverAnswersWithinMs): Promise<boolean> {
     if (!this.isOpen) return false
     const nowMs = this.#clock.bootMs()
     if (nowMs - this.#heardMs < serverHeardLatelyMs) return true
     const sign = this.#signOfLife()
-    const leftMs = serverAnswersWithinMs - (nowMs - sign.sinceMs)
+    const leftMs = withinMs - (nowMs - sign.sinceMs)
     if (leftMs <= 0) return false
     const limit = Promise.withResolvers<boolean>()
     const timer = this.#clock.after(leftMs, () => limit.resolve(false))

@@ -7,3 +7,12 @@ const isRefused = (error: unknown): boolean =>
 
 /** The loss behind the error of a dial; with several addresses libp2p gives all errors in one. */
 export const lossOf = (error: unknown): ConnectionLoss => (isRefused(error) ? 'refused' : 'lost')
+
+/**
+ * Whether a machine took the connection at some address and ended it before the handshake was done, as a peer does that has too many under
+ * way. Of an error in the midst of a handshake libp2p keeps only the message.
+ */
+export function isBrokenOff(error: unknown): boolean {
+  if (error instanceof AggregateError) return error.errors.some(isBrokenOff)
+  return error instanceof Error && (error.name === 'UnexpectedEOFError' || /\b(ECONNRESET|EPIPE)\b/.test(error.message))
+}

@@ -5,7 +5,10 @@ import type { Stream } from '@libp2p/interface'
 import type { Random } from '../../../protocol/base/random.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { FrameReader, joinFrames } from './frames.ts'
-import { answerMaxBytes, laneMaxBytes, laneMaxFrames, laneStuckMs, redialBrokenMs, redialFirstMs, redialMostMs, steadyStreamMs } from '../limits.ts'
+import {
+  answerMaxBytes, laneMaxBytes, laneMaxFrames, laneStuckMs, redialBrokenMs, redialFirstMs, redialMostMs, redialOverloadedFirstMs, redialOverloadedMostMs,
+  steadyStreamMs,
+} from '../limits.ts'
 
 /** What a lane needs from its surroundings. */
 export interface LaneDeps {
@@ -17,6 +20,8 @@ export interface LaneDeps {
   readonly hello: () => Uint8Array
   /** No stream could be opened, and why. */
   readonly lost: (error: unknown) => void
+  /** Whether that error says that the peer is overloaded, so that each further dial does harm. */
+  readonly isOverloaded?: (error: unknown) => boolean
   /** Ends the connection under a stream that takes nothing any more. */
   readonly drop: () => void
   /** The other side says something about the stream itself. */
@@ -38,6 +43,7 @@ export class Lane {
   #queue: Uint8Array[] = []
   #queueBytes = 0
   #failures = 0
+  #overloadedMs = redialOverloadedFirstMs
   #isNew = true
   #flushing = false
   #stuckSinceMs: number | undefined
@@ -89,7 +95,7 @@ export class Lane {
 
   /** The machine may be in another network now: earlier failures say nothing of the next dial. waiting, expecting -> opening. */
   startOver(): void {
-    this.#failures = 0
+    this.#forgetFailures()
     this.wake()
   }
 
@@ -128,7 +134,7 @@ export class Lane {
       return
     }
     this.#state = { kind: 'open', stream, sinceMs: this.#deps.clock.bootMs() }
-    this.#failures = 0
+    this.#forgetFailures()
     this.#isNew = false
     stream.addEventListener('close', () => this.#ended(stream))
     stream.addEventListener('drain', () => {
@@ -159,7 +165,8 @@ export class Lane {
     this.#queue = []
     this.#queueBytes = 0
     this.#isNew = false
-    this.#waitLonger(this.#deps.clock.bootMs() - this.#state.sinceMs)
+    if (this.#deps.isOverloaded?.(error) === true) this.#backOff()
+    else this.#waitLonger(this.#deps.clock.bootMs() - this.#state.sinceMs)
     this.#deps.lost(error)
   }
 
@@ -177,6 +184,16 @@ export class Lane {
     const baseMs = Math.min(redialMostMs, redialFirstMs * 2 ** Math.min(this.#failures, 10))
     this.#failures++
     this.#wait(Math.max(redialFirstMs, baseMs - dialledMs))
+  }
+
+  #backOff(): void {
+    this.#wait(this.#overloadedMs)
+    this.#overloadedMs = Math.min(redialOverloadedMostMs, 2 * this.#overloadedMs)
+  }
+
+  #forgetFailures(): void {
+    this.#failures = 0
+    this.#overloadedMs = redialOverloadedFirstMs
   }
 
   #wait(baseMs: number): void {

@@ -11,7 +11,7 @@ import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import { FrameReader, joinFrames } from './frames.ts'
 import type { Host } from './host.ts'
-import { lossOf } from './dial-failure.ts'
+import { isBrokenOff, lossOf } from './dial-failure.ts'
 import { frameMaxBytes, fullMeshPeers, helloMaxBytes, helloTimeoutMs, maxMessageStreams, mergeDelayMs, newcomerMs, unusedConnectionMs } from '../limits.ts'
 import { Lane } from './lane.ts'
 import { readLineage, type LeftIncarnation, type Lineage } from '../lineage.ts'
@@ -147,12 +147,16 @@ export class Lanes {
     for (const peer of peers ?? trust.peers()) this.#ensure(peer, this.#role === 'guest' || host.connected(peer) ? 0 : newcomerMs)
   }
 
+  /** Whether this is a follower or guest of a large cluster. */
+  get #isAttached(): boolean {
+    return this.#needed !== undefined && this.#role === 'guest'
+  }
+
   /** Only the attached side closes connections: a holder cannot know who keeps one in reserve. */
   #sweep(nowMs: number): void {
-    const needed = this.#needed
     this.#nextSweepMs = nowMs + unusedConnectionMs
-    if (needed === undefined || this.#role !== 'guest') return
-    for (const peer of this.#deps.host.takeUnused()) if (!needed.has(peer)) this.#forget(peer)
+    if (!this.#isAttached) return
+    for (const peer of this.#deps.host.takeUnused()) if (!this.#staysConnected(peer)) this.#forget(peer)
   }
 
   /** The others have given their connections with a sleeping machine up, and TCP would take many seconds to find that out. */
@@ -219,6 +223,7 @@ export class Lanes {
         lost: (error) => {
           if (!host.connected(peer)) this.#events.lost(peer, lossOf(error))
         },
+        isOverloaded: (error) => this.#isAttached && isBrokenOff(error),
         drop: () => host.drop(peer),
         answered: (frame) => {
           const { refused, other } = parseObject(frame) ?? {}

@@ -11,7 +11,7 @@ import { connect } from 'node:tls'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { ApiError, connectionLost, isNotFound, unreachableServers } from '../../../../node/client/errors.ts'
 import type { HttpTransport } from '../../../../node/client/http-transport.ts'
-import { missedBeatsMost, serverBeatMs } from '../../../../node/client/limits.ts'
+import { holderAnswersWithinMs, missedBeatsMost, serverAnswersWithinMs, serverBeatMs } from '../../../../node/client/limits.ts'
 import { remoteTransport } from '../../../../node/client/remote-transport.ts'
 import { Servers } from '../../../../node/client/remote/servers.ts'
 import { Session } from '../../../../node/client/remote/session.ts'
@@ -143,7 +143,7 @@ describe('client / remote / servers', () => {
     await once(slow.listen(0, '127.0.0.1'), 'listening')
     const { cert: certificate, key } = certificates.admin
     const only = [`https://127.0.0.1:${(slow.address() as AddressInfo).port}`]
-    const queued = new Servers({ servers: () => only, attached: () => only, credentials: () => ({ ca, certificate, key }), clock })
+    const queued = new Servers({ servers: () => only, attached: () => servers, credentials: () => ({ ca, certificate, key }), clock })
     const beats = async (count: number): Promise<void> => {
       for (let beat = 0; beat < count; beat++) {
         const asked = queued.answering().next()
@@ -163,6 +163,45 @@ describe('client / remote / servers', () => {
       for (const socket of waiting) socket.destroy()
       slow.close()
     }
+  })
+
+  describe('with a holder that is silent', () => {
+    const silent = createServer({ pauseOnConnect: true }, (socket) => void waiting.push(socket))
+    const waiting: Socket[] = []
+    before(() => once(silent.listen(0, '127.0.0.1'), 'listening'))
+    after(() => {
+      for (const socket of waiting) socket.destroy()
+      silent.close()
+    })
+
+    /** After how long the machine dials another server. It is attached to the silent one for `attachedMs`. */
+    async function patienceMs(attachedMs: number): Promise<number> {
+      const clock = new ManualClock()
+      const startMs = clock.bootMs()
+      const { cert: certificate, key } = certificates.admin
+      const [holder, other] = [`https://127.0.0.1:${(silent.address() as AddressInfo).port}`, servers[0] ?? '']
+      let dials = 0
+      const ways = new Servers({
+        clock, servers: () => [holder, other], attached: () => [clock.bootMs() - startMs < attachedMs ? holder : other],
+        credentials: () => ({ ca, certificate, key, dial: (target) => (dials++, connect(target)) }),
+      })
+      const asked = ways.answering().next()
+      try {
+        for (await sleep(10); dials < 2; await sleep(10)) clock.advance(serverAnswersWithinMs)
+        assert.equal((await asked).value?.server, other)
+        return clock.bootMs() - startMs
+      } finally {
+        ways.close()
+      }
+    }
+
+    it('waits longer while it is attached to that one', async () => {
+      assert.equal(await patienceMs(Number.POSITIVE_INFINITY), holderAnswersWithinMs)
+    })
+
+    it('goes on as soon as it is attached to another', async () => {
+      assert.equal(await patienceMs(2 * serverAnswersWithinMs), 2 * serverAnswersWithinMs)
+    })
   })
 
   for (const how of ['end', 'finish'] as const) {

@@ -6,6 +6,7 @@ import { connect, createServer, type Server, Socket } from 'node:net'
 import { mock } from 'node:test'
 import { createPeerKey } from '../../../../node/identity/peer-key.ts'
 import { acceptBacklog, addressDialTimeoutMs, handshakeMs } from '../../../../node/peer/limits.ts'
+import { isBrokenOff } from '../../../../node/peer/wire/dial-failure.ts'
 import { Host } from '../../../../node/peer/wire/host.ts'
 import { Trust } from '../../../../node/peer/wire/trust.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -54,6 +55,32 @@ describe('peer / host', function () {
     }, addressDialTimeoutMs + 300))
     equal((await ant.host.open(bee.id, addresses, greeting)).protocol, greeting)
     equal(sockets.length, 2)
+  })
+
+  for (const passed of [0, 1, 2]) {
+    it(`knows a handshake that the peer breaks off after ${passed} of its messages`, async () => {
+      const [ant, bee] = await two()
+      const { addresses } = await door((socket) => {
+        const far = connect(Number(bee.host.addresses()[0]?.split('/')[4]), '127.0.0.1').on('error', () => undefined)
+        sockets.push(far)
+        far.pipe(socket)
+        let left = passed
+        socket.on('data', (bytes) => (left-- > 0 ? far.write(bytes) : socket.resetAndDestroy()))
+      })
+      await rejects(ant.host.open(bee.id, addresses, greeting), isBrokenOff)
+    })
+  }
+
+  it('tells that from a connection that is broken off at once, from nobody, and from another peer', async () => {
+    const [ant, bee] = await two()
+    const { server, addresses } = await door((socket) => socket.resetAndDestroy())
+    const failure = (at: readonly string[]): Promise<unknown> => ant.host.open(bee.id, at, greeting).catch((error: unknown) => error)
+    const [other] = await two()
+    equal(isBrokenOff(await failure([...addresses, ...other.host.addresses()])), true)
+    await once(server.close(), 'close')
+    const elsewhere = await failure([...addresses, ...other.host.addresses()])
+    ok(elsewhere instanceof AggregateError)
+    equal(isBrokenOff(elsewhere), false)
   })
 
   it('takes the connection that the peer makes while its own dial hangs', async () => {

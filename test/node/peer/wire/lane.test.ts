@@ -2,22 +2,22 @@
 import { equal, ok } from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import { seededRandom } from '../../../../protocol/base/random.ts'
-import { addressDialTimeoutMs, redialMostMs } from '../../../../node/peer/limits.ts'
+import { addressDialTimeoutMs, redialMostMs, redialOverloadedFirstMs, redialOverloadedMostMs } from '../../../../node/peer/limits.ts'
 import { Lane } from '../../../../node/peer/wire/lane.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 const stepMs = 50
 
-/** A lane whose dials have failed for a minute, each after `dialMs`; answers when they began. */
-async function failing(dialMs: number): Promise<{ readonly lane: Lane; readonly clock: ManualClock; readonly dialsMs: readonly number[] }> {
+/** A lane whose dials have failed for three minutes, each after `dialMs`; answers when they began. */
+async function failing(dialMs: number, isOverloaded = false): Promise<{ readonly lane: Lane; readonly clock: ManualClock; readonly dialsMs: readonly number[] }> {
   const clock = new ManualClock()
   const dialsMs: number[] = []
   const open = (): Promise<never> => new Promise((_resolve, reject) => {
     dialsMs.push(clock.bootMs())
     clock.after(dialMs, () => reject(new Error('unreachable')))
   })
-  const lane = new Lane({ clock, random: seededRandom(1), open, hello: () => Uint8Array.of(), lost: () => undefined, drop: () => undefined, answered: () => undefined }, true)
-  for (let passedMs = 0; passedMs < 60_000; passedMs += stepMs) {
+  const lane = new Lane({ clock, random: seededRandom(1), open, hello: () => Uint8Array.of(), lost: () => undefined, isOverloaded: () => isOverloaded, drop: () => undefined, answered: () => undefined }, true)
+  for (let passedMs = 0; passedMs < 180_000; passedMs += stepMs) {
     clock.advance(stepMs)
     await setImmediate()
   }
@@ -50,6 +50,16 @@ describe('peer / lane', () => {
   it('while the line is gone, at most 1.5 s pass between the end of a dial and the next', async () => {
     const { dialsMs } = await failing(addressDialTimeoutMs)
     ok(Math.max(...pausesOf(dialsMs)) <= addressDialTimeoutMs + 1_500, String(pausesOf(dialsMs)))
+  })
+
+  it('an overloaded peer is dialled ever more seldom, however long each dial took', async () => {
+    const dialMs = 10_000
+    const pausesMs = pausesOf((await failing(dialMs, true)).dialsMs).map((pauseMs) => pauseMs - dialMs)
+    ok(pausesMs.length > 4)
+    for (const [at, pauseMs] of pausesMs.entries()) {
+      const leastMs = Math.min(redialOverloadedMostMs, redialOverloadedFirstMs * 2 ** at)
+      ok(pauseMs >= leastMs && pauseMs <= 1.5 * leastMs + stepMs, String(pausesMs))
+    }
   })
 
   it('dials that fail at once are far apart in the end, until the lane starts over', async () => {
