@@ -48,10 +48,15 @@ const crowd: Job = { name: 'crowd', command: `${asRoot} mocha ${onlyCrowd} test/
 
 const downloading = ['installed', 'packed', 'policies', 'packaged-machines', 'reboot-turns.long', 'holders-upkeep.long']
 
+/** The test files of a folder, without their ending. */
+function testsIn(folder: string): readonly string[] {
+  const files = readdirSync(join(import.meta.dirname, '../..', folder)).filter((file) => file.endsWith('.test.ts'))
+  return files.map((file) => file.replace('.test.ts', ''))
+}
+
 /** A job for each test file in a folder of test/e2e. Those named in `longest` come first, so that no long one runs alone at the end. */
 function clusterJobs(folder: string, longest: readonly string[]): readonly Job[] {
-  const files = readdirSync(join(import.meta.dirname, '../..', folder)).filter((file) => file.endsWith('.test.ts'))
-  const names = new Set([...longest, ...files.map((file) => file.replace('.test.ts', ''))])
+  const names = new Set([...longest, ...testsIn(folder)])
   return [...names].map((name) => {
     const job = { name: `e2e-${name}`, cores: clusterCores, after: [images.name] }
     const command = `mocha --timeout 400000 ${folder}/${name}.test.ts`
@@ -128,7 +133,9 @@ const composeSample: Job = { name: 'compose-sample', command: 'test/compose.sh t
 /** Whole machines are emulated, and need all of two cores. They share one folder and one network namespace. */
 const machineImage: Job = { name: 'machine-image', command: 'test/machines/machines.sh image', cores: clusterCores }
 const onWholeMachines = { cores: 2, after: [machineImage.name], lock: 'whole machines' }
-const machines: Job = { name: 'machines', command: "mocha --timeout 1800000 'test/machines/*.test.ts'", ...onWholeMachines }
+/** A job for each file: together they may take longer than one job is given. */
+const machines = testsIn('test/machines')
+  .map((name): Job => ({ name: `machines-${name}`, command: `mocha --timeout 1800000 test/machines/${name}.test.ts`, ...onWholeMachines }))
 const machine: Job = { name: 'machine', command: "mocha --timeout 900000 test/machines/ufw.test.ts --fgrep 'documented ports'", ...onWholeMachines }
 
 const ifRoot = (...jobs: readonly Job[]): readonly Job[] => (isRoot ? jobs : [])
@@ -137,7 +144,7 @@ const npmTest = [types, sim, unit, ...cluster]
 /** What CI runs whole. */
 const whole = [...npmTest, ...ifRoot(asUser, browser), ...sitesSample, ...withRealPrograms.filter((job) => !isLong(job)), ...apart.filter((job) => !longApart.includes(job))]
 /** What is too long for CI. */
-const long = [mutants, membershipScale, crowd, ...ifRoot(...packaged), chaos, ...longApart, ...longSites, ...withRealPrograms.filter(isLong), ...ifRoot(...longRootClusters, addSample, add, compose, machines)]
+const long = [mutants, membershipScale, crowd, ...ifRoot(...packaged), chaos, ...longApart, ...longSites, ...withRealPrograms.filter(isLong), ...ifRoot(...longRootClusters, addSample, add, compose, ...machines)]
 
 /** Groups of jobs, in the order in which they start. The name of a job is a part as well. */
 export const parts: { readonly [name: string]: readonly Job[] } = {
@@ -150,6 +157,7 @@ export const parts: { readonly [name: string]: readonly Job[] } = {
   sites,
   kubernetes,
   unattended,
+  machines,
   ci: [...npmTest, mutantsSample, ...ifRoot(composeSample, machineImage), ...whole, ...ifRoot(machine)],
   long,
   all: [...whole, ...long],
@@ -157,7 +165,7 @@ export const parts: { readonly [name: string]: readonly Job[] } = {
 
 /** Every job, also those that only root can run. */
 export const allJobs: readonly Job[] = [...new Set([
-  images, ...Object.values(parts).flat(), ...allRootClusters, asUser, browser, compose, composeSample, machineImage, machines, machine, add, addSample,
+  images, ...Object.values(parts).flat(), ...allRootClusters, asUser, browser, compose, composeSample, machineImage, machine, add, addSample,
   sitePrograms, condaPrograms, ...allSites, ...allKubernetes, ...allUnattended,
 ])]
 
