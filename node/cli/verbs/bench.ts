@@ -16,7 +16,7 @@ export const benchVerb: Verb = {
     ['--json', 'one JSON object with every figure and its bound'],
     ['--quick', 'fewer rounds: whether it works, not how well'],
     ['--only <stages>', 'only these stages of api, such as create1,watch1000,quota'],
-    ['--machines <n>', 'for size: how many hollow machines its real cluster has (default: 250 for each core, at most 1000)'],
+    ['--machines <n>', 'for size: how many hollow machines its real cluster has (default: 100 for each core, at most 1000)'],
     ['--home <folder>', 'measure the running cluster of this folder instead of a fresh one (api, heal, idle, pods, pressure, scale, start)'],
   ],
   examples: ['shoal bench start', 'shoal bench heal --json', 'shoal bench idle --quick --home /var/opt/shoal'],

@@ -16,8 +16,11 @@ import { hollowLabel } from './hollow/objects.ts'
 import { runPart } from './part.ts'
 
 const bounds = { writeMs: 1_000, startMs: 5_000, heartbeatShare: 0.05, wholeSeconds: 120 } as const
-/** All machines share this one's cores. Beyond some 400 for each, these are saturated while the machines join. */
-const machinesPerCore = 250
+/**
+ * All machines share this one's cores. A fast core carries some 400, and a slow one not 150: a thread of hollow machines that falls behind
+ * sends their heartbeats late, and the news of their deaths makes it later still.
+ */
+const machinesPerCore = 100
 const shapes = { full: { machines: Math.min(1_000, machinesPerCore * availableParallelism()), loadSeconds: 60 }, quick: { machines: 20, loadSeconds: 10 } } as const
 const podsPerMachine = 30
 const afterLossSeconds = 20

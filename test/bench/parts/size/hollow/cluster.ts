@@ -3,6 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { required } from '../../../../../protocol/base/assert.ts'
 import { controlRequest } from '../../../../../node/cli/control-client.ts'
@@ -15,7 +16,9 @@ import { FollowerMemory } from '../follower-memory.ts'
 import type { HostAnswer, HostOrder } from './host.ts'
 import { hollowNetwork } from './objects.ts'
 
-const machinesPerHost = 250
+/** A long turn of a process makes the heartbeats of all its machines late. More processes than `hostsMost` would starve the peers instead. */
+const machinesPerHost = 50
+const hostsMost = 2 * availableParallelism()
 const tickMs = 10
 const shownLogBytes = 8_000
 /** As in the machines of `shoal up`. */
@@ -100,7 +103,7 @@ export class HollowCluster {
     const program = [process.execPath, ...process.execArgv, join(import.meta.dirname, 'host.ts')]
     const command = ['nsenter', '-t', String(yard), ...(rootless ? ['-U', '--preserve-credentials'] : []), '-n', ...program]
     // A session for each, as the peers have: Linux shares the processors between sessions first. They end when this process does.
-    while (this.#hosts.length * machinesPerHost < machines) {
+    while (this.#hosts.length < Math.min(hostsMost, machines / machinesPerHost)) {
       this.#hosts.push(spawn('sh', ['-c', asDaemon, 'sh', ...command], { stdio: ['ignore', log, log, 'ipc'], detached: true }))
     }
   }
