@@ -15,14 +15,17 @@ export interface BareCost {
   readonly busySeconds: number
 }
 
-/** The programs write to a file, since a container would keep a pipe open. */
+/**
+ * The programs write to a file, since a container would keep a pipe open. A container's name is that of its control group too, and those
+ * of all machines lie side by side.
+ */
 const makeOne = `set -e
 trap '[ $? = 0 ] || cat "$1/said" >&2' EXIT
 ip netns add "bench-$1"
 CNI_COMMAND=ADD CNI_CONTAINERID="bench-$1" CNI_NETNS="/run/netns/bench-$1" CNI_IFNAME=eth0 CNI_PATH="$PLUGINS" "$PLUGINS/bridge" < network.json > "$1/said"
-for part in sandbox main; do "$RUNC" --root /run/${folder} run --detach --bundle "$1" "bench-$1-$part" < /dev/null > "$1/said" 2>&1; done`
+for part in sandbox main; do "$RUNC" --root /run/${folder} run --detach --bundle "$1" "bench-$MACHINE-$1-$part" < /dev/null > "$1/said" 2>&1; done`
 
-const removeOne = `for part in sandbox main; do "$RUNC" --root /run/${folder} delete --force "bench-$1-$part"; done
+const removeOne = `for part in sandbox main; do "$RUNC" --root /run/${folder} delete --force "bench-$MACHINE-$1-$part"; done
 CNI_COMMAND=DEL CNI_CONTAINERID="bench-$1" CNI_NETNS="/run/netns/bench-$1" CNI_IFNAME=eth0 CNI_PATH="$PLUGINS" "$PLUGINS/bridge" < network.json
 ip netns delete "bench-$1"`
 
@@ -82,7 +85,7 @@ class BarePods {
   async #inside({ pid, count }: Machine, script: string): Promise<number> {
     const { config } = this.#cluster.local
     const user = rootless ? ['-U', '--preserve-credentials'] : []
-    const environment = [`PATH=${config.path}`, `PLUGINS=${config.cniPlugins}`, 'RUNC=runc']
+    const environment = [`PATH=${config.path}`, `PLUGINS=${config.cniPlugins}`, 'RUNC=runc', `MACHINE=${pid}`]
     const all = `cd /var/lib/${folder} && TIMEFORMAT="%U %S" && time seq ${count} | xargs -P ${atATime} -n 1 sh -c "$1" sh`
     const said = await must('nsenter', '-t', String(pid), ...user, '-m', '-p', '-n', '-u', '-i', 'env', ...environment, 'bash', '-c', all, 'bash', script)
     const [, own, kernel] = /(\d+\.\d+) (\d+\.\d+)\s*$/.exec(said) ?? []
