@@ -73,12 +73,21 @@ const named = (jobs: readonly Job[], ...names: readonly string[]): readonly Job[
 const cluster = [...clusterJobs('test/e2e', ['faults']), containerd]
 const apartClusters = clusterJobs('test/e2e/apart', ['installed', 'packed', 'machine', 'pods', 'disks', 'upgrade', 'policies']).map(withCoresItNeeds)
 const packaged = named(apartClusters, 'e2e-packaged-machines')
-/** Too long for CI. e2e-upgrade and e2e-debian-package are the sample of the first two, and test/tidy that of the recipes. */
-const longApart = named(apartClusters, 'e2e-installed', 'e2e-packed', 'e2e-recipes')
+/** Too long for CI. Each line says what their sample is there. */
+const longApart = named(
+  apartClusters,
+  'e2e-installed', 'e2e-packed', // e2e-upgrade and e2e-debian-package
+  'e2e-recipes', // test/tidy
+  'e2e-tour', // e2e-start and e2e-web
+  'e2e-stolen-machine', // e2e-machines-doors
+  'e2e-trust', // e2e-holders and e2e-guests
+  'e2e-new-keys', // e2e-signing
+  'e2e-moving-volumes', // e2e-csi and e2e-mirrors
+)
 /** Only root can have routers and tunnels between machines, and links on the host. */
 const allRootClusters = clusterJobs('test/e2e/root', ['overlay', 'moving-machines', 'anywhere']).map(withCoresItNeeds)
 /** The sample for CI. */
-const rootClusters = named(allRootClusters, 'e2e-moving-machines', 'e2e-anywhere', 'e2e-nats')
+const rootClusters = named(allRootClusters, 'e2e-anywhere', 'e2e-nats')
 const longRootClusters = allRootClusters.filter((job) => !rootClusters.includes(job))
 const apart = [containerd2, waiting, ...apartClusters.filter((job) => !packaged.includes(job)), ...(isRoot ? rootClusters : [])]
 
@@ -99,8 +108,8 @@ const longSites = sites.filter((job) => !sitesSample.includes(job))
 
 const afterDownloads = (job: Job): Job => ({ ...job, after: [sitePrograms.name, ...(needsConda(job) ? [condaPrograms.name] : [])] })
 const canRun = (job: Job): boolean => isRoot && (hasMicromamba || !needsConda(job))
-/** Files named `.long` are too long for CI. */
-const isLong = ({ name }: Job): boolean => name.endsWith('.long')
+/** Files named `.long` are too long for CI, and so are two of which e2e-copies and e2e-backup are the sample. */
+const isLong = ({ name }: Job): boolean => name.endsWith('.long') || ['e2e-lost-database', 'e2e-conda-backups'].includes(name)
 
 /** Today's Kubernetes, held against its own programs and those of strangers. */
 const allKubernetes = clusterJobs('test/e2e/kubernetes', ['conda-strangers']).map(afterDownloads)
@@ -119,6 +128,7 @@ const add: Job = { ...addSample, name: 'add', command: 'mocha test/e2e/adding/ca
 /** Where it matters most who makes the machines, root or an ordinary user. */
 const rootless = [...named(apartClusters, 'e2e-machine', 'e2e-pods'), containerd, containerd2]
 const asUser: Job = { name: 'as-user', command: 'test/runner/as-user.sh rootless', cores: 3 * clusterCores, after: [containerd2.name] }
+const asUserSample: Job = { name: 'as-user-sample', command: 'test/runner/as-user.sh e2e-machine', cores: clusterCores, after: [containerd2.name] }
 
 const browser: Job = { name: 'browser', command: "mocha --timeout 60000 'test/browser/*.test.ts'", cores: 2 * clusterCores }
 
@@ -142,9 +152,9 @@ const ifRoot = (...jobs: readonly Job[]): readonly Job[] => (isRoot ? jobs : [])
 
 const npmTest = [types, sim, unit, ...cluster]
 /** What CI runs whole. */
-const whole = [...npmTest, ...ifRoot(asUser, browser), ...sitesSample, ...withRealPrograms.filter((job) => !isLong(job)), ...apart.filter((job) => !longApart.includes(job))]
+const whole = [...npmTest, ...ifRoot(browser), ...sitesSample, ...withRealPrograms.filter((job) => !isLong(job)), ...apart.filter((job) => !longApart.includes(job))]
 /** What is too long for CI. */
-const long = [mutants, membershipScale, crowd, ...ifRoot(...packaged), chaos, ...longApart, ...longSites, ...withRealPrograms.filter(isLong), ...ifRoot(...longRootClusters, addSample, add, compose, ...machines)]
+const long = [mutants, membershipScale, crowd, ...ifRoot(...packaged), chaos, ...longApart, ...longSites, ...withRealPrograms.filter(isLong), ...ifRoot(...longRootClusters, asUser, addSample, add, compose, ...machines)]
 
 /** Groups of jobs, in the order in which they start. The name of a job is a part as well. */
 export const parts: { readonly [name: string]: readonly Job[] } = {
@@ -158,14 +168,14 @@ export const parts: { readonly [name: string]: readonly Job[] } = {
   kubernetes,
   unattended,
   machines,
-  ci: [...npmTest, mutantsSample, ...ifRoot(composeSample, machineImage), ...whole, ...ifRoot(machine)],
+  ci: [...npmTest, mutantsSample, ...ifRoot(composeSample, machineImage, asUserSample), ...whole, ...ifRoot(machine)],
   long,
   all: [...whole, ...long],
 }
 
 /** Every job, also those that only root can run. */
 export const allJobs: readonly Job[] = [...new Set([
-  images, ...Object.values(parts).flat(), ...allRootClusters, asUser, browser, compose, composeSample, machineImage, machine, add, addSample,
+  images, ...Object.values(parts).flat(), ...allRootClusters, asUser, asUserSample, browser, compose, composeSample, machineImage, machine, add, addSample,
   sitePrograms, condaPrograms, ...allSites, ...allKubernetes, ...allUnattended,
 ])]
 
