@@ -28,7 +28,12 @@ export interface DeviceState {
 /** What Debian and Ubuntu have called the program of the package wireguard-go. */
 const userspacePrograms = ['wireguard-go', 'wireguard']
 /** Standing shells start programs behind the daemon; this one carries the heartbeats, so it comes before it. */
-const aheadNice = '-10'
+const aheadNice = -10
+/**
+ * For sh, in a session of its own. Outside a service's control group the kernel shares processors between sessions first (sched(7),
+ * autogroups), and a new one has the usual weight whatever its processes' nice values are. Not every kernel has autogroups.
+ */
+const startAhead = `{ echo ${aheadNice} > /proc/self/autogroup; } 2> /dev/null; exec nice -n ${aheadNice} "$@"`
 
 const run = (program: string, ...args: readonly string[]): ReturnType<typeof runCommand> => runCommand(program, args, { timeoutMs: commandTimeoutMs })
 
@@ -79,7 +84,7 @@ async function userspaceProgram(): Promise<string> {
 
 async function createDevice(): Promise<void> {
   if ((await run('ip', 'link', 'add', deviceName, 'type', 'wireguard')).status === 0) return
-  const { status, stderr } = await run('setsid', 'nice', '-n', aheadNice, await userspaceProgram(), deviceName)
+  const { status, stderr } = await run('setsid', 'sh', '-c', startAhead, 'sh', await userspaceProgram(), deviceName)
   if (status !== 0) throw noWireGuard.make({ reason: `wireguard-go ended: ${stderr.trim().split('\n').at(-1) ?? ''}` })
 }
 

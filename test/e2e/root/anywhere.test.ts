@@ -3,7 +3,7 @@
 import { deepEqual, doesNotMatch, equal, match, ok, rejects } from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { goodLine } from '../../../node/cli/machines/line-quality.ts'
 import type { Node, Service } from '../../../node/objects/generated/core-v1.ts'
@@ -79,6 +79,16 @@ describe('e2e / anywhere', function () {
     const { stdout } = await cluster.shoal('status')
     match(stdout, /peer-2 +peer-3 +direct, through NAT +[\d.]+ ms/)
     match(stdout, /peer-2 +peer-4 +through peer-1 +[\d.]+ ms/)
+  })
+
+  it('wireguard-go, which carries the heartbeats, comes before other programs: by its nice value, and by that of its session', async () => {
+    const isUserspace = /\btun\b/.test(await cluster.inside(home, 'ip', '-details', 'link', 'show', 'shoal.wg'))
+    const pids = (await cluster.inside(home, 'sh', '-c', 'pgrep wireguard || true')).match(/\d+/g) ?? []
+    equal(pids.length, isUserspace ? 1 : 0)
+    for (const pid of pids) {
+      ok(Number(await cluster.inside(home, 'ps', '-o', 'ni=', '-p', pid)) <= -10)
+      if (existsSync('/proc/self/autogroup')) match(await cluster.inside(home, 'cat', `/proc/${pid}/autogroup`), /nice -10$/m)
+    }
   })
 
   it('Pods reach each other, and nothing of it can be read between the machines', async () => {
@@ -177,9 +187,16 @@ describe('e2e / anywhere', function () {
       return pairs['peer-1 peer-2']?.mtu === 1_328 && pairs['peer-2 peer-3']?.mtu === 1_328
     }, 60_000)
     for (const [from, to] of [[server, home], [home, otherHome], [guest, home], [home, guest]] as const) equal((await pods.get(from, to, '/large', 20)).length, largeBytes)
-    const { status, stdout } = await cluster.shoal('doctor')
+    // A pair shows the smaller size of its two ends, and the end that finds the limit second keeps to 1,280 bytes while it searches.
+    const row = /peer-1 +peer-2 +direct +[\d.]+ ms +1388 or more +1328/
+    let told = { status: 0, stdout: '' }
+    const hasRow = async (): Promise<boolean> => {
+      told = await cluster.shoal('doctor')
+      return row.test(told.stdout)
+    }
+    await eventually('both ends to have found it', hasRow, 30_000).catch(() => match(told.stdout, row))
+    const { status, stdout } = told
     equal(status, 0, stdout)
-    match(stdout, /peer-1 +peer-2 +direct +[\d.]+ ms +1388 or more +1328/)
     match(stdout, /warning: peer-2 and peer-4 speak through peer-1.*peer-2 is behind a port-restricted NAT, and peer-4 is behind a .*symmetric.*forward UDP port 7447/)
     await homes.shapeLine(home, goodLine)
   })
