@@ -11,7 +11,7 @@ describe('bench / bare peers', function () {
   this.timeout(120_000)
   let cluster: BarePeers
   before(async () => { cluster = await BarePeers.start(3) })
-  after(() => cluster.end())
+  after(() => cluster?.end())
 
   it('take writes and reads through every peer', async () => {
     for (const kind of ['write', 'read'] as const) {
