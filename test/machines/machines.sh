@@ -37,7 +37,7 @@ tools() {
 systemctl_there() { SYSTEMD_LOG_LEVEL=err chroot root systemctl -q "$@"; }
 
 image() {
-  # CI begins this ahead of the test, which then waits here.
+  # Who asks while the image is being made waits here.
   exec 9> image.lock
   flock 9
   local made; made=$({ echo "$release ${packages[*]}"; declare -f image hasten_boot; } | cksum)

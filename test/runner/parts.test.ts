@@ -2,7 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { allJobs } from './parts.ts'
+import { allJobs, inCi } from './parts.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -13,5 +13,9 @@ describe('runner / parts', () => {
     deepEqual(patterns.filter((pattern) => globSync(pattern, { cwd: root }).length === 0), [])
     const run = new Set(globSync(patterns, { cwd: root }))
     deepEqual(globSync('test/**/*.test.ts', { cwd: root }).filter((file) => !run.has(file)), [])
+  })
+
+  it('CI names only jobs that exist', () => {
+    deepEqual(inCi.filter((name) => !allJobs.some((job) => job.name === name)), [])
   })
 })

@@ -15,6 +15,12 @@ const asRoot = isRoot ? '' : 'unshare --user --map-root-user --map-auto --mount'
  */
 const inOwnNetwork = isRoot ? `unshare --net sh -c 'ip link set lo up && exec "$@"' sh` : ''
 
+/**
+ * Root's daemons have ten times the weight of other sessions (sched(7), autogroups). Peers that run inside a test get the same, or the
+ * clusters beside them would keep them from their heartbeats.
+ */
+const asDaemons = isRoot ? '{ echo -10 > /proc/self/autogroup; } 2> /dev/null;' : ''
+
 /** For jobs that download packages, and so make their clusters in the machine's own network namespace. */
 const hostNetwork = 'host network'
 
@@ -43,10 +49,10 @@ const containerd2: Job = {
 
 /** Peers in one process that have to wait for long, as for a server that falls silent. One test has 200 of them, and is a job of its own. */
 const onlyCrowd = "--fgrep 'join at once, and start at once'"
-const waiting: Job = { name: 'waiting', command: `${asRoot} mocha --parallel --jobs 3 ${onlyCrowd} --invert 'test/node/**/*.long.test.ts'`, cores: 2 * clusterCores }
+const waiting: Job = { name: 'waiting', command: `${asDaemons} ${asRoot} mocha --parallel --jobs 3 ${onlyCrowd} --invert 'test/node/**/*.long.test.ts'`, cores: 2 * clusterCores }
 const crowd: Job = { name: 'crowd', command: `${asRoot} mocha ${onlyCrowd} test/node/peer/guests/attachment.long.test.ts`, cores: 2 * clusterCores }
 
-const downloading = ['installed', 'packed', 'policies', 'packaged-machines', 'reboot-turns.long', 'holders-upkeep.long']
+const downloading = ['installed', 'packed', 'packaged-machines', 'reboot-turns.long', 'holders-upkeep.long']
 
 /** The test files of a folder, without their ending. */
 function testsIn(folder: string): readonly string[] {
@@ -64,32 +70,27 @@ function clusterJobs(folder: string, longest: readonly string[]): readonly Job[]
   })
 }
 
-/** These need two cores for themselves: the first has eleven peers, and the others copy and pack all of node_modules. */
-const heavy = ['e2e-all-nats', 'e2e-installed', 'e2e-packed']
+/** These need two cores for themselves. */
+const heavy = [
+  'e2e-all-nats', // eleven peers
+  'e2e-installed', 'e2e-packed', // copy and pack all of node_modules
+  'e2e-upgrade', 'e2e-bare-peers', // start peers from the sources, and write as fast as they can
+]
 const withCoresItNeeds = (job: Job): Job => (heavy.includes(job.name) ? { ...job, cores: 2 } : job)
 
 const named = (jobs: readonly Job[], ...names: readonly string[]): readonly Job[] => jobs.filter(({ name }) => names.includes(name))
 
+const prometheusImage: Job = { name: 'prometheus-image', command: 'node test/runner/prometheus-image.ts', cores: clusterCores, after: [images.name] }
+const afterItsImage = (job: Job): Job => (job.name === 'e2e-policies' ? { ...job, after: [prometheusImage.name] } : job)
+
 const cluster = [...clusterJobs('test/e2e', ['faults']), containerd]
-const apartClusters = clusterJobs('test/e2e/apart', ['installed', 'packed', 'machine', 'pods', 'disks', 'upgrade', 'policies']).map(withCoresItNeeds)
+const apartClusters = clusterJobs('test/e2e/apart', ['installed', 'packed', 'upgrade', 'bare-peers', 'machine', 'pods', 'disks', 'policies'])
+  .map(withCoresItNeeds)
+  .map(afterItsImage)
 const packaged = named(apartClusters, 'e2e-packaged-machines')
-/** Too long for CI. Each line says what their sample is there. */
-const longApart = named(
-  apartClusters,
-  'e2e-installed', 'e2e-packed', // e2e-upgrade and e2e-debian-package
-  'e2e-recipes', // test/tidy
-  'e2e-tour', // e2e-start and e2e-web
-  'e2e-stolen-machine', // e2e-machines-doors
-  'e2e-trust', // e2e-holders and e2e-guests
-  'e2e-new-keys', // e2e-signing
-  'e2e-moving-volumes', // e2e-csi and e2e-mirrors
-)
 /** Only root can have routers and tunnels between machines, and links on the host. */
-const allRootClusters = clusterJobs('test/e2e/root', ['overlay', 'moving-machines', 'anywhere']).map(withCoresItNeeds)
-/** The sample for CI. */
-const rootClusters = named(allRootClusters, 'e2e-anywhere', 'e2e-nats')
-const longRootClusters = allRootClusters.filter((job) => !rootClusters.includes(job))
-const apart = [containerd2, waiting, ...apartClusters.filter((job) => !packaged.includes(job)), ...(isRoot ? rootClusters : [])]
+const rootClusters = clusterJobs('test/e2e/root', ['overlay', 'moving-machines', 'anywhere']).map(withCoresItNeeds)
+const apart = [containerd2, waiting, ...apartClusters.filter((job) => !packaged.includes(job)), ...(isRoot ? named(rootClusters, 'e2e-anywhere', 'e2e-nats') : [])]
 
 const sitePrograms: Job = { name: 'site-programs', command: 'node test/runner/site-programs.ts', cores: clusterCores, after: [images.name] }
 const condaPrograms: Job = { name: 'conda-programs', command: 'test/conda-programs.sh', cores: clusterCores }
@@ -102,14 +103,9 @@ const allSites = clusterJobs('test/e2e/sites', ['deploy', 'start'])
 /** Whether the tests against programs of conda-forge can be run. */
 const hasMicromamba = (process.env['PATH'] ?? '').split(':').some((folder) => existsSync(join(folder, 'micromamba')))
 const sites = allSites.filter((job) => isRoot && (hasMicromamba || !needsConda(job)))
-/** The sample for CI. */
-const sitesSample = [...named(sites, 'e2e-deploy', 'e2e-start', 'e2e-certificates'), ...sites.filter(needsConda)]
-const longSites = sites.filter((job) => !sitesSample.includes(job))
 
 const afterDownloads = (job: Job): Job => ({ ...job, after: [sitePrograms.name, ...(needsConda(job) ? [condaPrograms.name] : [])] })
 const canRun = (job: Job): boolean => isRoot && (hasMicromamba || !needsConda(job))
-/** Files named `.long` are too long for CI, and so are two of which e2e-copies and e2e-backup are the sample. */
-const isLong = ({ name }: Job): boolean => name.endsWith('.long') || ['e2e-lost-database', 'e2e-conda-backups'].includes(name)
 
 /** Today's Kubernetes, held against its own programs and those of strangers. */
 const allKubernetes = clusterJobs('test/e2e/kubernetes', ['conda-strangers']).map(afterDownloads)
@@ -119,9 +115,7 @@ const kubernetes = allKubernetes.filter(canRun)
 const allUnattended = clusterJobs('test/e2e/unattended', []).map(afterDownloads)
 const unattended = allUnattended.filter(canRun)
 
-const withRealPrograms = [...kubernetes, ...unattended]
-
-/** `shoal add` against sshd and sudo, which need a real root. e2e-start is their sample. */
+/** `shoal add` against sshd and sudo, which need a real root. */
 const addSample: Job = { name: 'add-sample', command: 'mocha test/e2e/adding/sample.test.ts', cores: 2 * clusterCores, after: [images.name] }
 const add: Job = { ...addSample, name: 'add', command: 'mocha test/e2e/adding/cases.test.ts test/e2e/adding/processors.test.ts' }
 
@@ -131,6 +125,7 @@ const asUser: Job = { name: 'as-user', command: 'test/runner/as-user.sh rootless
 const asUserSample: Job = { name: 'as-user-sample', command: 'test/runner/as-user.sh e2e-machine', cores: clusterCores, after: [containerd2.name] }
 
 const browser: Job = { name: 'browser', command: "mocha --timeout 60000 'test/browser/*.test.ts'", cores: 2 * clusterCores }
+const browserSample: Job = { ...browser, name: 'browser-sample', command: 'mocha --timeout 60000 test/browser/pages.test.ts test/browser/sign-in.test.ts' }
 
 const mutants: Job = { name: 'mutants', command: 'node test/mutants/main.ts --jobs 2', cores: 0 }
 const mutantsSample: Job = { name: 'mutants-sample', command: 'node test/mutants/main.ts --every 8', cores: 0 }
@@ -138,7 +133,6 @@ const membershipScale: Job = { name: 'membership-scale', command: 'node test/pro
 const chaos: Job = { name: 'chaos', command: `${inOwnNetwork} node test/chaos/main.ts --minutes 2 --seed 7`, cores: 2 * clusterCores, after: [images.name] }
 
 const compose: Job = { name: 'compose', command: "test/compose.sh --parallel --jobs 2 'test/e2e/compose/*.test.ts'", cores: 3 * clusterCores, lock: hostNetwork }
-const composeSample: Job = { name: 'compose-sample', command: 'test/compose.sh test/e2e/compose/client.test.ts', cores: 2 * clusterCores, lock: hostNetwork }
 
 /** Whole machines are emulated, and need all of two cores. They share one folder and one network namespace. */
 const machineImage: Job = { name: 'machine-image', command: 'test/machines/machines.sh image', cores: clusterCores }
@@ -146,15 +140,30 @@ const onWholeMachines = { cores: 2, after: [machineImage.name], lock: 'whole mac
 /** A job for each file: together they may take longer than one job is given. */
 const machines = testsIn('test/machines')
   .map((name): Job => ({ name: `machines-${name}`, command: `mocha --timeout 1800000 test/machines/${name}.test.ts`, ...onWholeMachines }))
-const machine: Job = { name: 'machine', command: "mocha --timeout 900000 test/machines/ufw.test.ts --fgrep 'documented ports'", ...onWholeMachines }
 
 const ifRoot = (...jobs: readonly Job[]): readonly Job[] => (isRoot ? jobs : [])
 
 const npmTest = [types, sim, unit, ...cluster]
-/** What CI runs whole. */
-const whole = [...npmTest, ...ifRoot(browser), ...sitesSample, ...withRealPrograms.filter((job) => !isLong(job)), ...apart.filter((job) => !longApart.includes(job))]
-/** What is too long for CI. */
-const long = [mutants, membershipScale, crowd, ...ifRoot(...packaged), chaos, ...longApart, ...longSites, ...withRealPrograms.filter(isLong), ...ifRoot(...longRootClusters, asUser, addSample, add, compose, ...machines)]
+/** Every test that this user can run, once. */
+const all = [...new Set([
+  ...npmTest, mutants, membershipScale, ...ifRoot(browser), ...sites, ...kubernetes, ...unattended, ...apart, crowd, chaos,
+  ...ifRoot(...packaged, ...rootClusters, asUser, addSample, add, compose, ...machines),
+])]
+
+/**
+ * What CI runs beside `npm test`, in this order: the long jobs first, so that none runs alone at the end. Together they fill its time on
+ * slow cores, so whoever adds a job here takes another out.
+ */
+export const inCi: readonly string[] = [
+  'e2e-upgrade', 'mutants-sample', 'containerd-2', 'waiting', 'as-user-sample', 'browser-sample',
+  'e2e-policies', 'e2e-volumes', 'e2e-disks', 'e2e-conda-strangers', 'e2e-guests', 'e2e-anywhere', 'e2e-machines-doors',
+  'e2e-conda-same-answer', 'e2e-holders', 'e2e-pods', 'e2e-start', 'e2e-copies', 'e2e-services', 'e2e-conda-proxy',
+  'e2e-autoscaling', 'e2e-debian-package', 'e2e-certificates', 'e2e-csi', 'e2e-backup', 'e2e-shutdown', 'e2e-witness',
+  'e2e-conda-team', 'e2e-conda-scheduler', 'e2e-conda-documents', 'e2e-conda-stories', 'e2e-conda-policies', 'e2e-devices',
+  'e2e-conda-compose', 'e2e-conda-gateway', 'e2e-conda-ingress',
+]
+const samples = [mutantsSample, ...ifRoot(asUserSample, browserSample)]
+const ci = [...npmTest, ...inCi.flatMap((name) => named([...all, ...samples], name))]
 
 /** Groups of jobs, in the order in which they start. The name of a job is a part as well. */
 export const parts: { readonly [name: string]: readonly Job[] } = {
@@ -168,15 +177,15 @@ export const parts: { readonly [name: string]: readonly Job[] } = {
   kubernetes,
   unattended,
   machines,
-  ci: [...npmTest, mutantsSample, ...ifRoot(composeSample, machineImage, asUserSample), ...whole, ...ifRoot(machine)],
-  long,
-  all: [...whole, ...long],
+  ci,
+  long: all.filter((job) => !ci.includes(job)),
+  all,
 }
 
 /** Every job, also those that only root can run. */
 export const allJobs: readonly Job[] = [...new Set([
-  images, ...Object.values(parts).flat(), ...allRootClusters, asUser, asUserSample, browser, compose, composeSample, machineImage, machine, add, addSample,
-  sitePrograms, condaPrograms, ...allSites, ...allKubernetes, ...allUnattended,
+  images, ...Object.values(parts).flat(), ...rootClusters, asUser, asUserSample, browser, browserSample, compose, machineImage, add, addSample,
+  sitePrograms, condaPrograms, prometheusImage, ...allSites, ...allKubernetes, ...allUnattended,
 ])]
 
 /** The jobs of a part, or the job of that name; undefined if there is neither. */

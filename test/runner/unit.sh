@@ -14,4 +14,6 @@ if [ "$uid" != 0 ]; then
     set -- "$@" --invert --fgrep '(FUSE)'
   fi
 fi
+# Many tests start programs from the sources: with this Node removes the types of each file once.
+export NODE_COMPILE_CACHE="$PWD/.cache/compile"
 exec mocha --parallel --jobs "$jobs" "$@"
