@@ -32,7 +32,9 @@ async function setUpByHand(homes: Homes, pods: PodEach): Promise<void> {
   const on = (name: string, script: string): Promise<string> => homes.cluster.inside(name, 'sh', '-ec', script)
   const keys = new Map<string, string>()
   for (const name of [server, laptop]) {
-    const made = 'ip link add hand type wireguard 2> /dev/null || wireguard-go hand > /dev/null 2>&1'
+    // With the priority that Shoal gives its own: else the ratio would show that, and not the cost of the tunnel.
+    const ahead = "setsid sh -c 'echo -10 > /proc/self/autogroup; exec nice -n -10 wireguard-go hand'"
+    const made = `ip link add hand type wireguard 2> /dev/null || ${ahead} > /dev/null 2>&1`
     keys.set(name, (await on(name, `${made}; umask 077; wg genkey > /run/hand.key; wg pubkey < /run/hand.key`)).trim())
   }
   for (const [name, other] of [[server, laptop], [laptop, server]] as const) {
