@@ -28,7 +28,7 @@ export function strangersTo(address: string, nodes: readonly Node[]): readonly s
 }
 
 /** Whether a Node in the tunnel is reached from the Internet. */
-const isOnInternet = (node: Node): boolean => outerAddress(node) !== internalAddress(node) && isPublic(outerAddress(node) ?? '')
+export const isOnInternet = (node: Node): boolean => outerAddress(node) !== internalAddress(node) && isPublic(outerAddress(node) ?? '')
 
 /** Followers add their addresses to a list only up to this length: it stands in every Ingress and Gateway, and goes into DNS. */
 const listedAddressesMost = 32

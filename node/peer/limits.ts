@@ -414,9 +414,10 @@ export const renewWithinMs = 10_000
  * The highest feature level that this build knows. 1: sealed keys of the cluster, and levels themselves; 2: removed peers are forgotten;
  * 3: recoveries are proved, and what is signed for newcomers too, and the data key may change; 4: guests; 5: the tunnel, and ranges of a cluster's own;
  * 6: all kinds of Gateway API 1.6; 7: Kubernetes 1.36, see node/base/releases.ts;
- * 8: copies of volumes, turns to reboot, and an agreed time that can be set back; 9: large clusters, in which few peers hold the state.
+ * 8: copies of volumes, turns to reboot, and an agreed time that can be set back; 9: large clusters, in which few peers hold the state;
+ * 10: Pods that a volume ties to one machine run without a lease.
  */
-export const highestLevel = 9
+export const highestLevel = 10
 
 /** From this level on peers tell each other of full disks. */
 export const fullDiskLevel = 8
