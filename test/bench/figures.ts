@@ -46,18 +46,24 @@ export interface BenchOptions {
   readonly home: string | undefined
   /** How many hollow machines the real cluster of `bench size` has. */
   readonly machines?: number
-  /** Which stages of `bench api` run. */
+  /** Which stages of `bench api` or layouts of `bench uptime` run. */
   readonly only?: string
+  /** From which `bench uptime` draws its sequences of faults. */
+  readonly seed?: number
 }
 
 /** Reads a benchmark's arguments; throws on an unknown one. */
 export function benchOptions(words: readonly string[]): BenchOptions {
   const text = { type: 'string' } as const
-  const options = { json: { type: 'boolean' }, quick: { type: 'boolean' }, home: text, machines: text, only: text } as const
-  const { json = false, quick = false, home, machines, ...others } = parseArgs({ args: [...words], options }).values
-  if (machines === undefined) return { json, quick, home, ...others }
-  if (!/^[1-9]\d*$/.test(machines)) throw new Error(`--machines takes a number, not ${machines}`)
-  return { json, quick, home, machines: Number(machines), ...others }
+  const options = { json: { type: 'boolean' }, quick: { type: 'boolean' }, home: text, machines: text, only: text, seed: text } as const
+  const { json = false, quick = false, home, machines, seed, ...others } = parseArgs({ args: [...words], options }).values
+  return { json, quick, home, ...numberOption('machines', machines), ...numberOption('seed', seed), ...others }
+}
+
+function numberOption(name: string, text: string | undefined): { readonly [name: string]: number } {
+  if (text === undefined) return {}
+  if (!/^[1-9]\d*$/.test(text)) throw new Error(`--${name} takes a number, not ${text}`)
+  return { [name]: Number(text) }
 }
 
 /** Whether the figure is outside its bound. What could not be measured is NaN, and missed. */

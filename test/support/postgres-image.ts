@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process'
 import { appendFileSync, cpSync, existsSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import { buildImage, busyboxRecipe } from '../../node/cli/machines/images.ts'
+import { buildImage, busyboxRecipe, type ImageRecipe } from '../../node/cli/machines/images.ts'
 
 const cache = join(import.meta.dirname, '../../.cache/postgres-image')
 
@@ -31,10 +31,36 @@ function finish(root: string): void {
   appendFileSync(join(root, 'etc/group'), 'postgres:x:999:\n')
 }
 
-/** The path of the image's docker archive. */
-export async function postgresImage(): Promise<string> {
-  const archive = join(cache, 'postgres.tar')
+async function build(file: string, recipe: Pick<ImageRecipe, 'name' | 'finish'>): Promise<string> {
+  const archive = join(cache, file)
   const environment = ['PATH=/usr/lib/postgresql/current/bin:/usr/bin:/bin']
-  await buildImage({ ...busyboxRecipe, name: 'localhost/postgres-base:latest', packages: packages(), environment, finish }, archive, join(cache, 'packages'))
+  await buildImage({ ...busyboxRecipe, packages: packages(), environment, ...recipe }, archive, join(cache, 'packages'))
   return archive
 }
+
+/** The path of the image's docker archive. */
+export const postgresImage = (): Promise<string> => build('postgres.tar', { name: 'localhost/postgres-base:latest', finish })
+
+/** The same for `localhost/postgres-node:1`, which also has Node. */
+export function postgresAndNodeImage(): Promise<string> {
+  const withNode = (root: string): void => {
+    finish(root)
+    cpSync(process.execPath, join(root, 'usr/bin/node'))
+  }
+  return build('postgres-node.tar', { name: 'localhost/postgres-node:1', finish: withNode })
+}
+
+/** A shell script that runs the server on /data, with the password in `PGPASSWORD`. */
+export const startDatabase = `
+set -e
+mkdir -p /data/pg /var/run/postgresql
+chown postgres /data/pg /var/run/postgresql
+chmod 1777 /tmp
+as_postgres='busybox start-stop-daemon --start --chuid postgres --startas /bin/env --name none --'
+if [ ! -e /data/pg/PG_VERSION ]; then
+  echo "$PGPASSWORD" > /tmp/password
+  $as_postgres initdb --no-sync -D /data/pg -U postgres --pwfile /tmp/password --auth password
+  echo 'host all all all password' >> /data/pg/pg_hba.conf
+fi
+exec $as_postgres postgres -D /data/pg -c listen_addresses='*' -c jit=off
+`

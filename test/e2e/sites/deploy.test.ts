@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 import { type CommandResult, run, TestCluster } from '../../support/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { postgresImage } from '../../support/postgres-image.ts'
+import { postgresImage, startDatabase } from '../../support/postgres-image.ts'
 
 const launcher = join(import.meta.dirname, '../../../shoal')
 const host = 'shop.example.test'
@@ -53,20 +53,6 @@ const outsider = `
 const resources = `
 volumes: { data: }
 networks: { front: , back: }
-`
-
-const startDatabase = `
-set -e
-mkdir -p /data/pg /var/run/postgresql
-chown postgres /data/pg /var/run/postgresql
-chmod 1777 /tmp
-as_postgres='busybox start-stop-daemon --start --chuid postgres --startas /bin/env --name none --'
-if [ ! -e /data/pg/PG_VERSION ]; then
-  echo "$PGPASSWORD" > /tmp/password
-  $as_postgres initdb --no-sync -D /data/pg -U postgres --pwfile /tmp/password --auth password
-  echo 'host all all all password' >> /data/pg/pg_hba.conf
-fi
-exec $as_postgres postgres -D /data/pg -c listen_addresses='*' -c jit=off
 `
 
 const visit = (version: string): string => `#!/bin/sh
