@@ -1,8 +1,10 @@
 // Which Pods must be unique: of which two at a time would do harm. Those of StatefulSets have an identity, and a volume that
-// one node at a time may write has one writer. They run only under a lease, and are replaced only after it. Pure.
+// one node at a time may write has one writer. Unless they are tied to their machine, they run only under a lease,
+// and are replaced only after it. Pure.
 // Source: Kubernetes concepts, StatefulSets (Pod identity) and Persistent Volumes (access modes).
 import type { PersistentVolumeClaim, Pod } from './generated/core-v1.ts'
 import { controllerOf } from './pods/owners.ts'
+import { isTied } from './pods/tie.ts'
 import { claimsOf } from './volumes/claims.ts'
 
 /** Access modes under which one node at a time writes. */
@@ -15,4 +17,9 @@ export const isOfStatefulSet = (pod: Pod): boolean => controllerOf(pod.metadata)
 export function isUniquePod(pod: Pod, claim: (name: string) => PersistentVolumeClaim | undefined): boolean {
   if (isOfStatefulSet(pod)) return true
   return claimsOf(pod).some(({ name }) => claim(name)?.spec?.accessModes?.some((mode) => single.has(mode)) ?? true)
+}
+
+/** Whether the Pod stops when its machine has no lease: it must be unique, and a second copy could start elsewhere. */
+export function needsLease(pod: Pod, claim: (name: string) => PersistentVolumeClaim | undefined): boolean {
+  return !isTied(pod) && isUniquePod(pod, claim)
 }
