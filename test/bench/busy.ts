@@ -12,12 +12,13 @@ export interface Busy {
 
 /**
  * Starts `count` programs, each with one thread that never waits; they live no longer than `longestMs`. Each has a session of its own,
- * or Linux would give all of them together no more than one other session (sched(7), autogroups).
+ * or Linux would give all of them together no more than one other session (sched(7), autogroups). Only root gets a `nice` below 0.
  */
-export function startBusy(count: number, longestMs: number): Busy {
+export function startBusy(count: number, longestMs: number, nice = 0): Busy {
   const seconds = String(Math.ceil(longestMs / 1000))
-  // Ordinary ones, whatever the priority of who starts them.
-  const script = 'renice -n 0 $$ > /dev/null; exec timeout --foreground "$0" sh -c "while :; do :; done"'
+  // Whatever the priority of who starts them.
+  const rank = `echo ${nice} > /proc/self/autogroup; renice -n ${nice} $$`
+  const script = `${rank}; exec timeout --foreground "$0" sh -c "while :; do :; done"`
   const children = Array.from({ length: count }, () => spawn('sh', ['-c', script, seconds], { stdio: 'ignore', detached: true }))
   return { end: async () => { await Promise.all(children.map(endOne)) } }
 }

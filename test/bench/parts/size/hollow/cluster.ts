@@ -22,7 +22,7 @@ const hostsMost = 2 * availableParallelism()
 const tickMs = 10
 const shownLogBytes = 8_000
 /** As in the machines of `shoal up`. */
-const daemonNice = -10
+export const daemonNice = -10
 /** No hollow machine could have a device of WireGuard. The range has a /24 for 4,096 Nodes. */
 const upOptions = ['--peers', '4', '--overlay', 'vxlan', '--pod-range', '10.128.0.0/12']
 
@@ -122,7 +122,12 @@ export class HollowCluster {
   async order(order: HostOrder): Promise<HostAnswer> {
     const answers = await this.#order(() => order)
     const sum = (of: (answer: HostAnswer) => number): number => answers.reduce((total, answer) => total + of(answer), 0)
-    return { bytes: sum(({ bytes }) => bytes), renewed: sum(({ renewed }) => renewed), failures: answers.flatMap(({ failures }) => failures) }
+    return {
+      bytes: sum(({ bytes }) => bytes),
+      renewed: sum(({ renewed }) => renewed),
+      watching: sum(({ watching }) => watching),
+      failures: answers.flatMap(({ failures }) => failures),
+    }
   }
 
   #order(orderOf: (host: number) => HostOrder): Promise<readonly HostAnswer[]> {

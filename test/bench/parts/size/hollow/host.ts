@@ -21,7 +21,7 @@ const atOnce = new Slots(4)
 const logger = createLogger('warn')
 const ways: ServersDeps[] = []
 const failures: string[] = []
-const received: Received = { bytes: 0, renewed: 0 }
+const received: Received = { bytes: 0, renewed: 0, watching: 0 }
 
 async function forEach<Item>(items: readonly Item[], act: (item: Item) => Promise<unknown>): Promise<void> {
   await Promise.all(items.map((item) => atOnce.run(() => act(item))))

@@ -14,6 +14,8 @@ export interface Received {
   bytes: number
   /** How often a machine has begun its watches anew, as after a move to another peer. */
   renewed: number
+  /** Machines whose watches are open now. */
+  watching: number
 }
 
 /** Resolves when the watches have begun; they go on while the process lives. */
@@ -24,9 +26,11 @@ export async function watchNetwork(way: ServersDeps, received: Received): Promis
       const bodies = await begin(session)
       if (bodies === undefined) continue
       servers.prefer(session)
+      received.watching++
       void Promise.race(bodies.map((body) => drain(body, received))).then(() => {
         servers.close()
         received.renewed++
+        received.watching--
         return watchNetwork(way, received)
       })
       return
@@ -44,7 +48,7 @@ async function begin(session: Session): Promise<readonly AsyncIterable<Uint8Arra
     const query = { watch: 'true', allowWatchBookmarks: 'true', resourceVersion, [outlinesParameter]: 'true' }
     return await Promise.all(paths.map(async (path) => {
       const { code, body } = await session.watch({ method: 'GET', path, query }, new AbortController().signal)
-      if (code !== 200) throw new Error(`the watch of ${path} was answered with ${code}`)
+      if (code !== 200) throw connectionLost.make({ server: session.server, wasSent: true })
       return body
     }))
   } catch (error) {
