@@ -1,4 +1,5 @@
 // How long the authority is left alone after a failure, and what people are told of it. Pure.
+import { backOffMs } from '../base/back-off.ts'
 import { timestamp } from '../base/clock.ts'
 import type { Problem } from '../objects/acme/account.ts'
 import type { AuthorityFault } from './errors.ts'
@@ -22,7 +23,8 @@ export function retryAfterMs(header: string | undefined, nowMs: number): number 
   return Number.isNaN(waitMs) ? undefined : clamp(waitMs, 0, retryAfterMostMs)
 }
 
-const backoffMs = ({ firstMs, factor, mostMs }: Backoff, failures: number): number => Math.min(firstMs * factor ** (failures - 1), mostMs)
+const backoffMs = ({ firstMs, factor, mostMs }: Backoff, failures: number): number =>
+  backOffMs(failures, firstMs, mostMs, factor)
 
 /** The authority's words as one sentence that a terminal can show. */
 function sentenceOf(detail: string): string {

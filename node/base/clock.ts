@@ -12,6 +12,8 @@ export interface Clock {
   bootMs(): number
   /** Calls `run` once after `delayMs`. */
   after(delayMs: number, run: () => void): Timer
+  /** A random number from 0 to below 1 that spreads retries. A clock whose runs must be repeatable has none. */
+  jitter?(): number
 }
 
 /** Where nobody minds half a second, a thread that sleeps is woken once a second for all that is due, and not for each. */

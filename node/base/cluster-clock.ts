@@ -38,6 +38,10 @@ export class ClusterClock implements Clock {
     return this.machine.bootMs()
   }
 
+  jitter(): number {
+    return this.machine.jitter?.() ?? 0
+  }
+
   after(delayMs: number, run: () => void): Timer {
     return this.machine.after(delayMs, run)
   }

@@ -2,6 +2,7 @@
 // further run, and a run that failed is tried again later. Never two runs at a time. A caller that may go on only when
 // its change is in force asks `whenDone`. It knows neither the task nor its inputs; where keys are looked at one by one, the work
 // queue is the right thing.
+import { BackOff, shortBackOff } from './back-off.ts'
 import type { Clock, Timer } from './clock.ts'
 
 export interface CoalescedRunDeps {
@@ -22,7 +23,7 @@ interface Waiter {
 /** See the head of this file. */
 export class CoalescedRun {
   readonly #deps: CoalescedRunDeps
-  readonly #retryDelayMs: number
+  readonly #backOff: BackOff
   /** Counts changes. */
   #changes = 0
   /** The last change that a run took in, and what that run failed by. */
@@ -32,10 +33,10 @@ export class CoalescedRun {
   #retry: Timer | undefined
   #stopped = false
 
-  /** A run that failed is tried again after `retryDelayMs`, or with the next change. */
+  /** A run that failed is tried again after a back-off that begins at `retryDelayMs`, or with the next change. */
   constructor(deps: CoalescedRunDeps, retryDelayMs: number) {
     this.#deps = deps
-    this.#retryDelayMs = retryDelayMs
+    this.#backOff = new BackOff(deps.clock, shortBackOff(retryDelayMs))
   }
 
   /** Something changed since the last run began. */
@@ -90,11 +91,12 @@ export class CoalescedRun {
       try {
         await this.#deps.run()
         this.#last = { change }
+        this.#backOff.reset()
         this.#answer()
       } catch (error) {
         this.#last = { change, failure: { error } }
         this.#deps.failed(error)
-        if (!this.#stopped) this.#retry = this.#deps.clock.after(this.#retryDelayMs, () => this.changed())
+        if (!this.#stopped) this.#retry = this.#deps.clock.after(this.#backOff.nextMs(error), () => this.changed())
         this.#answer()
         break
       }

@@ -1,6 +1,7 @@
 // A keyed work queue, the heart of every control loop: a key that is added twice before it runs runs once, a key that is
 // added while it runs runs again afterwards, and never two runs of one key at a time. A failure waits longer each time.
 // It is the shape of client-go's workqueue, driven by an injected clock. It does not know what a key means.
+import { retryWaitMs } from './back-off.ts'
 import { afterPause, type Clock, type Timer } from './clock.ts'
 
 /** From this delay on, half a second more or less does not matter, and keys that are looked at regularly wake the thread together. */
@@ -177,7 +178,8 @@ export class WorkQueue {
     const attempts = (this.#failures.get(key) ?? 0) + 1
     this.#failures.set(key, attempts)
     this.#deps.failed(key, error, attempts)
-    const delayMs = Math.min(this.#options.backoffMostMs, this.#options.backoffBaseMs * 2 ** Math.min(attempts - 1, 30))
+    const limits = { firstMs: this.#options.backoffBaseMs, maxMs: this.#options.backoffMostMs }
+    const delayMs = retryWaitMs(this.#deps.clock, limits, attempts, error)
     this.addAfter(key, delayMs)
   }
 

@@ -17,6 +17,12 @@ export class ApiError extends Error {
     return this.status.code
   }
 
+  /** How long the server has asked to wait before the next attempt; 0 if it has not. */
+  get retryAfterMs(): number {
+    const seconds = this.status.details?.['retryAfterSeconds']
+    return typeof seconds === 'number' ? seconds * 1_000 : 0
+  }
+
   get reason(): string {
     return this.status.reason ?? ''
   }

@@ -1,11 +1,12 @@
 // An informer keeps a copy of all objects of a kind: it lists once, then watches, resumes where a watch ended, and lists
 // again when history no longer reaches back (410). Consumers read the copy and hear of changes; they never poll.
 // It hands out shared objects; `freeze` makes a change of one throw, which tests use.
+import { retryWaitMs } from '../base/back-off.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Client, ListOptions, ResourceClient } from './client.ts'
-import { isExpired, isNotFound } from './errors.ts'
-import { listPageObjects, relistBackoffBaseMs, relistBackoffMostMs } from './limits.ts'
+import { ApiError, isExpired, isNotFound } from './errors.ts'
+import { listPageObjects, relistBackoffBaseMs, relistBackoffMostMs, steadyWatchMs } from './limits.ts'
 import { type Change, type IndexFunction, ObjectCache, versionOf } from './object-cache.ts'
 import { groupVersion, type ResourceType } from './resource-types.ts'
 import type { SharedObjects } from './shared-objects.ts'
@@ -46,6 +47,8 @@ export class Informer<T extends ApiObject> {
   #synced = false
   #waiters: (() => void)[] = []
   #version = ''
+  /** Since a watch last worked. A list that works does not end them: its watch may be refused again. */
+  #failures = 0
   #leave: (() => void) | undefined
 
   constructor(deps: InformerDeps, type: ResourceType<T>, options: InformerOptions = {}) {
@@ -108,17 +111,18 @@ export class Informer<T extends ApiObject> {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    let failures = 0
+    this.#failures = 0
     while (!signal.aborted) {
       try {
         if (this.#version === '') await this.#list(signal)
-        failures = 0
-        await this.#watch(signal)
+        await this.#watchAndCount(signal)
+        // One watch may end early by chance. A server that ends each at once is refusing them.
+        if (this.#failures > 1) await this.#pause(signal)
       } catch (error) {
         if (signal.aborted) return
-        failures++
-        this.#failed(error, failures)
-        await this.#pause(failures, signal)
+        this.#failures++
+        this.#failed(error, this.#failures)
+        await this.#pause(signal, error)
       }
     }
   }
@@ -159,6 +163,24 @@ export class Informer<T extends ApiObject> {
     for (const resolve of waiters) resolve()
   }
 
+  /** A watch has worked if it brought a change, or if it lasted and was not refused in the end. */
+  async #watchAndCount(signal: AbortSignal): Promise<void> {
+    const from = this.#version
+    let hasLasted = false
+    // Without failures there are none to forget, so a healthy informer needs no timer.
+    const timer = this.#failures === 0 ? undefined : this.#deps.clock.after(steadyWatchMs, () => { hasLasted = true })
+    try {
+      await this.#watch(signal)
+      this.#failures++
+    } catch (error) {
+      if (error instanceof ApiError) hasLasted = false
+      throw error
+    } finally {
+      timer?.cancel()
+      if (hasLasted || this.#version !== from) this.#failures = 0
+    }
+  }
+
   async #watch(signal: AbortSignal): Promise<void> {
     for await (const event of this.#client.watch({ ...this.#options.narrow, resourceVersion: this.#version }, signal)) {
       if (signal.aborted) return
@@ -197,8 +219,10 @@ export class Informer<T extends ApiObject> {
     for (const listener of this.#listeners) listener(change)
   }
 
-  async #pause(failures: number, signal: AbortSignal): Promise<void> {
-    const delayMs = Math.min(relistBackoffMostMs, relistBackoffBaseMs * 2 ** Math.min(failures - 1, 10))
+  async #pause(signal: AbortSignal, error?: unknown): Promise<void> {
+    if (signal.aborted) return
+    const limits = { firstMs: relistBackoffBaseMs, maxMs: relistBackoffMostMs }
+    const delayMs = retryWaitMs(this.#deps.clock, limits, this.#failures, error)
     await new Promise<void>((resolve) => {
       const end = (): void => {
         timer.cancel()

@@ -9,6 +9,9 @@ export const relistBackoffBaseMs = 100
 /** Longest wait of an informer between attempts; short, because a healed cluster should be seen soon. */
 export const relistBackoffMostMs = 5_000
 
+/** A watch that stayed open this long has worked, even if it had nothing to tell: the back-off starts anew. */
+export const steadyWatchMs = 5_000
+
 /** Events that the recorder holds for sending; at the bound the newest is dropped and counted. */
 export const eventQueueCapacity = 1_000
 

@@ -23,6 +23,7 @@ export function systemClock(): Clock {
   let wallOffsetMs = Date.now() - readAtMs
   return {
     wallMs: () => Date.now(),
+    jitter: Math.random,
     bootMs: () => {
       const nowMs = performance.now()
       const before = wallOffsetMs

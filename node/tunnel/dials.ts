@@ -3,6 +3,7 @@
 import { lookup } from 'node:dns/promises'
 import { isIn, isIpv4, isLoopback, isSpecial } from '../../protocol/paths/endpoints.ts'
 import type { Dial, Endpoint, MachineId, Target } from '../../protocol/paths/types.ts'
+import { backOffMs } from '../base/back-off.ts'
 import { type Clock, delay } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
@@ -98,9 +99,9 @@ export class Dials {
     const carrier = new Carrier({
       clock: this.#deps.clock,
       trialPauseMs: () => {
-        const pauseMs = this.#trialPauses.get(id) ?? udpTrialFirstMs
-        this.#trialPauses.set(id, Math.min(2 * pauseMs, udpTrialMostMs))
-        return pauseMs
+        const pauses = (this.#trialPauses.get(id) ?? 0) + 1
+        this.#trialPauses.set(id, pauses)
+        return backOffMs(pauses, udpTrialFirstMs, udpTrialMostMs)
       },
       broke: () => void this.#trialPauses.delete(id),
       udpWorks: () => {

@@ -1,6 +1,7 @@
 // What a Job has achieved so far: which of its Pods count, how often, and how long the next try waits. Pure.
 // A Pod carries a finalizer until it is counted, so that none is lost or counted twice: its uid is noted in the status first,
 // then the finalizer goes, then the number grows. Source: Kubernetes concepts, Jobs (tracking with finalizers).
+import { backOffMs } from '../../base/back-off.ts'
 import { pastMs } from '../../base/ahead.ts'
 import type { Job, JobCondition, JobStatus } from '../../objects/generated/batch-v1.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
@@ -196,7 +197,7 @@ export function backoffMs(job: Job, pods: readonly Pod[], nowMs: number): number
 }
 
 function waitAfter(endsMs: readonly number[], failures: number, nowMs: number): number {
-  const waitMs = Math.min(jobBackoffMostMs, jobBackoffBaseMs * 2 ** Math.min(failures - 1, 10))
+  const waitMs = backOffMs(failures, jobBackoffBaseMs, jobBackoffMostMs)
   return Math.max(0, Math.max(...endsMs) + waitMs - nowMs)
 }
 

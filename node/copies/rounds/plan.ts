@@ -1,4 +1,5 @@
 // When a volume's next round is due, and which holders get a copy in it. Pure.
+import { backOffMs } from '../../base/back-off.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { timeMs } from '../../objects/times.ts'
 import { type CopyAssignment, receiversOf } from '../../objects/volumes/copies/assignment.ts'
@@ -59,7 +60,7 @@ function dueInMs({ holder, tags }: Delivery, { volume, assignment, attempts, boo
   if (failure !== undefined) {
     if (attempt === undefined || !wasTried(failure, tags)) return 0
     const mostMs = failure.kind === 'full' ? retryFullMostMs : Math.min(everyMs, retryMostMs)
-    return attempt.endedMs + Math.min(mostMs, retryFirstMs * 2 ** (failure.tries - 1)) - bootMs
+    return attempt.endedMs + backOffMs(failure.tries, retryFirstMs, mostMs) - bootMs
   }
   const newest = currentAt(repositoriesOf(volume), holder)?.snapshots.at(-1)
   if (tags.length > 0 || newest === undefined) return 0

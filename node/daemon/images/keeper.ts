@@ -1,6 +1,7 @@
 // Keeps the images that no registry has. Each machine looks after those that it holds: one that an object names gets a copy on another full
 // peer, and an uploaded one that nothing has named for long is removed. Nothing of this is agreed or stored: who holds what is asked anew
 // each time. Two peers that decide at once make a copy too many, never one too few.
+import { retryWaitMs } from '../../base/back-off.ts'
 import { afterAbout } from '../../base/clock.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
@@ -43,7 +44,7 @@ export class ImageKeeper implements Startable {
   readonly #options: KeeperOptions
   readonly #looks: CoalescedRun
   readonly #periodMs: number
-  #retryMs = imageLookAfterChangeMs
+  #failures = 0
   #next: { readonly timer: Timer; readonly atMs: number } | undefined
   #unfollow: (() => void) | undefined
   #isStopped = false
@@ -65,7 +66,7 @@ export class ImageKeeper implements Startable {
     this.#unfollow = peers.onChange(() => {
       if (alive() === known) return
       known = alive()
-      this.#retryMs = imageLookAfterChangeMs
+      this.#failures = 0
       this.#lookWithin(imageLookAfterChangeMs)
     })
     // A holder may have died while this daemon was away.
@@ -118,8 +119,9 @@ export class ImageKeeper implements Startable {
     try {
       isDone = await this.#lookAfter(await this.#deps.store.holdings())
     } finally {
-      this.#lookWithin(isDone ? this.#periodMs : Math.min(this.#retryMs, this.#periodMs))
-      this.#retryMs = isDone ? imageLookAfterChangeMs : Math.min(this.#retryMs * 2, imageLookMs)
+      this.#failures = isDone ? 0 : this.#failures + 1
+      const limits = { firstMs: imageLookAfterChangeMs, maxMs: Math.min(imageLookMs, this.#periodMs) }
+      this.#lookWithin(isDone ? this.#periodMs : retryWaitMs(this.#deps.clock, limits, this.#failures))
     }
   }
 

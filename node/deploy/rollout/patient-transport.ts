@@ -1,5 +1,6 @@
 // A transport that outlasts a peer's restart, an election and a line that drops. It repeats writes too, so it is only for
 // requests that may be done twice, as all of a deployment's may.
+import { BackOff, shortBackOff } from '../../base/back-off.ts'
 import { type Clock, delay } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ApiError } from '../../client/errors.ts'
@@ -27,6 +28,7 @@ export function patientTransport(transport: Transport, clock: Clock, say: (line:
   let isOut = false
   const send = async (request: ApiRequest): Promise<unknown> => {
     const untilMs = clock.bootMs() + outageMs
+    const backOff = new BackOff(clock, shortBackOff(retryEveryMs))
     for (;;) {
       try {
         const answer = await sendOnce(transport, clock, request)
@@ -37,8 +39,8 @@ export function patientTransport(transport: Transport, clock: Clock, say: (line:
         if (clock.bootMs() >= untilMs) throw clusterSilent.make({ reason: messageOf(error) }, error)
         if (!isOut) say(`waiting for the cluster: ${messageOf(error)}`)
         isOut = true
+        await delay(clock, Math.min(backOff.nextMs(error), untilMs - clock.bootMs()))
       }
-      await delay(clock, retryEveryMs)
     }
   }
   return { send, watch: (request, signal) => transport.watch(request, signal) }

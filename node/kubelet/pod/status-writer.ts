@@ -1,5 +1,6 @@
 // Brings a Pod's status to the API: the newest one only, one request at a time, again after failures. It writes on top of
 // the version it has seen, so that conditions of others are never lost: after a conflict it waits for the newer Pod.
+import { retryWaitMs } from '../../base/back-off.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { Client, ResourceClient } from '../../client/client.ts'
 import { ifOutOfReach, isConflict, isNotFound } from '../../client/errors.ts'
@@ -8,7 +9,6 @@ import { pods } from '../../client/resource-types.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Pod, PodStatus } from '../../objects/generated/core-v1.ts'
 import { syncBackOffMostMs } from '../limits.ts'
-import { backOffMs } from '../back-off.ts'
 import { sameStatus } from './status.ts'
 import { identityOf } from '../view.ts'
 
@@ -106,7 +106,8 @@ export class StatusWriter {
     if (this.#stopped) return
     this.#failures++
     if (!isConflict(error)) this.#deps.logger.debug('a Pod status could not be written and will be tried again', { pod: this.#pod.metadata.name, error })
-    const delayMs = backOffMs(this.#failures, firstRetryMs, syncBackOffMostMs)
+    const limits = { firstMs: firstRetryMs, maxMs: syncBackOffMostMs }
+    const delayMs = retryWaitMs(this.#deps.clock, limits, this.#failures, error)
     this.#timer = this.#deps.clock.after(isConflict(error) ? Math.min(delayMs, 50) : delayMs, () => {
       this.#timer = undefined
       void this.#refresh()

@@ -1,6 +1,7 @@
 // The worker of one Pod: looks, plans, acts, reports, again and again, one thing at a time. It is level-triggered: being
 // woken too often or too late changes only when something happens, never what. It keeps nothing that a new one, after a
 // restart of the daemon, could not find again in the runtime.
+import { retryWaitMs } from '../../base/back-off.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Metrics } from '../../base/metrics.ts'
@@ -24,7 +25,6 @@ import { Resizer, type ResizerDeps } from '../resize/resizer.ts'
 import type { UniqueGuard } from '../unique/guard.ts'
 import type { Volumes } from '../volumes/volumes.ts'
 import type { Devices } from '../devices/devices.ts'
-import { backOffMs } from '../back-off.ts'
 import type { Admitter } from './admitter.ts'
 import { Attempts } from './attempts.ts'
 import { Crashes } from './crashes.ts'
@@ -265,7 +265,8 @@ export class PodWorker implements StoppablePod {
       } catch (error) {
         this.#failures++
         this.#deps.logger.warn('a pass over a Pod failed and will be tried again', { pod: this.#pod.metadata.name, namespace: this.#pod.metadata.namespace, error })
-        this.#wakeIn(backOffMs(this.#failures, syncBackOffFirstMs, syncBackOffMostMs))
+        const limits = { firstMs: syncBackOffFirstMs, maxMs: syncBackOffMostMs }
+        this.#wakeIn(retryWaitMs(this.#deps.clock, limits, this.#failures, error))
       }
       ended(this.#gone || this.#pod.metadata.deletionTimestamp !== undefined)
     }

@@ -1,5 +1,6 @@
 // Policies whose rules the kernel has refused. One that it does not take must not hold back the others: it isolates its Pods, allows them
 // nothing, and is tried again after a wait that grows, or at once when somebody has changed it. Decides nothing about packets.
+import { backOffMs } from '../../base/back-off.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { NetworkPolicy } from '../../objects/generated/networking-v1.ts'
 import { refusedRetryMostMs, retryDelayMs } from '../limits.ts'
@@ -8,7 +9,7 @@ interface Refusal {
   /** Of the policy that was refused: a changed one is another matter. */
   readonly resourceVersion: string | undefined
   readonly reason: string
-  readonly delayMs: number
+  readonly failures: number
   readonly untilMs: number
 }
 
@@ -60,8 +61,9 @@ export class Refusals {
   /** They were refused, perhaps again. */
   add(refused: ReadonlyMap<NetworkPolicy, string>): void {
     for (const [policy, reason] of refused) {
-      const delayMs = Math.min(refusedRetryMostMs, 2 * (this.#of(policy)?.delayMs ?? retryDelayMs / 2))
-      this.#known.set(idOf(policy), { resourceVersion: policy.metadata.resourceVersion, reason, delayMs, untilMs: this.#clock.bootMs() + delayMs })
+      const failures = (this.#of(policy)?.failures ?? 0) + 1
+      const untilMs = this.#clock.bootMs() + backOffMs(failures, retryDelayMs, refusedRetryMostMs)
+      this.#known.set(idOf(policy), { resourceVersion: policy.metadata.resourceVersion, reason, failures, untilMs })
     }
   }
 

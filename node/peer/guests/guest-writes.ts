@@ -3,6 +3,7 @@
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { encodeTransaction } from '../../../protocol/message/codec.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
+import { BackOff, shortBackOff } from '../../base/back-off.ts'
 import type { NoAgreement } from '../../base/agreed-state.ts'
 import { type Clock, delay } from '../../base/clock.ts'
 import { noAgreement } from '../errors.ts'
@@ -32,6 +33,7 @@ export class GuestWrites {
     const { clock, look } = this.#deps
     const frame = writeQuestion(encodeTransaction(transaction))
     const endMs = clock.bootMs() + timeoutMs
+    const backOff = new BackOff(clock, shortBackOff(writeAgainMs))
     for (;;) {
       const answer = await this.#askAround(frame)
       if (typeof answer !== 'string') {
@@ -39,7 +41,8 @@ export class GuestWrites {
         return answer
       }
       if (answer !== 'noMajority' || clock.bootMs() + writeAgainMs >= endMs) throw noAgreement.make({ reason: answer })
-      await delay(clock, writeAgainMs)
+      // The last attempt still falls within the time that the caller has given.
+      await delay(clock, Math.min(backOff.nextMs(), endMs - clock.bootMs() - writeAgainMs / 2))
     }
   }
 

@@ -3,6 +3,7 @@
 // A lane that fails tells so at once and dials again with growing waits; it never decides whether the peer is dead.
 import type { Stream } from '@libp2p/interface'
 import type { Random } from '../../../protocol/base/random.ts'
+import { backOffMs } from '../../base/back-off.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { FrameReader, joinFrames } from './frames.ts'
 import {
@@ -43,7 +44,7 @@ export class Lane {
   #queue: Uint8Array[] = []
   #queueBytes = 0
   #failures = 0
-  #overloadedMs = redialOverloadedFirstMs
+  #overloads = 0
   #isNew = true
   #flushing = false
   #stuckSinceMs: number | undefined
@@ -181,19 +182,19 @@ export class Lane {
 
   /** The time that a dial took counts as waited: while a line is gone each runs into its timeout, and its return would be noticed late. */
   #waitLonger(dialledMs = 0): void {
-    const baseMs = Math.min(redialMostMs, redialFirstMs * 2 ** Math.min(this.#failures, 10))
     this.#failures++
+    const baseMs = backOffMs(this.#failures, redialFirstMs, redialMostMs)
     this.#wait(Math.max(redialFirstMs, baseMs - dialledMs))
   }
 
   #backOff(): void {
-    this.#wait(this.#overloadedMs)
-    this.#overloadedMs = Math.min(redialOverloadedMostMs, 2 * this.#overloadedMs)
+    this.#overloads++
+    this.#wait(backOffMs(this.#overloads, redialOverloadedFirstMs, redialOverloadedMostMs))
   }
 
   #forgetFailures(): void {
     this.#failures = 0
-    this.#overloadedMs = redialOverloadedFirstMs
+    this.#overloads = 0
   }
 
   #wait(baseMs: number): void {

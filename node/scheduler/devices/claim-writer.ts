@@ -1,5 +1,6 @@
 // The scheduler's writes to claims of devices. Each is made on the version that it has seen, and is repeated until its outcome is known:
 // an allocation that may still arrive must count as there.
+import { BackOff, shortBackOff } from '../../base/back-off.ts'
 import { type Clock, delay } from '../../base/clock.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
 import type { ResourceClient } from '../../client/client.ts'
@@ -95,6 +96,7 @@ export class ClaimWriter {
   /** Repeats a request until the API has answered it one way or the other. The informer has the answer before the caller does. */
   async #surely(request: () => Promise<ResourceClaim>): Promise<ResourceClaim> {
     const { claims, clock, signal } = this.#deps
+    const backOff = new BackOff(clock, shortBackOff(claimWriteRetryMs))
     for (;;) {
       try {
         const answer = await request()
@@ -102,8 +104,8 @@ export class ClaimWriter {
         return answer
       } catch (error) {
         if (isRefusal(error) || signal.aborted) throw error
+        await unlessAborted(delay(clock, backOff.nextMs(error)), signal)
       }
-      await unlessAborted(delay(clock, claimWriteRetryMs), signal)
     }
   }
 }

@@ -1,6 +1,7 @@
 // Answers claims that wait for the place of their next volume: it writes on them what plan.ts decides. One claim at a time, so that the
 // claims of one Pod see where the first has gone.
 import type { Random } from '../../../protocol/base/random.ts'
+import { BackOff, shortBackOff } from '../../base/back-off.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Client } from '../../client/client.ts'
@@ -34,6 +35,7 @@ function unplaced(claim: PersistentVolumeClaim): Progress | undefined {
 /** Places volumes until the answer is called. The informers of claims and Pods must be filled. */
 export function placeVolumes(deps: PlacerDeps): () => void {
   const claims = deps.informers.of(claimType)
+  const backOff = new BackOff(deps.clock, shortBackOff(retryMs))
   let timer: Timer | undefined
   let isStopped = false
   const lookAfter = (delayMs: number): void => {
@@ -44,9 +46,10 @@ export function placeVolumes(deps: PlacerDeps): () => void {
     let delayMs = 0
     try {
       await place(deps, waiting())
+      backOff.reset()
     } catch (error) {
       deps.logger.debug('the place of a volume could not be written yet', { error })
-      delayMs = retryMs
+      delayMs = backOff.nextMs(error)
     }
     timer = undefined
     if (waiting() !== undefined) lookAfter(delayMs)

@@ -3,6 +3,7 @@
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { XmlElement } from '@rgrove/parse-xml'
+import { retryWaitMs } from '../../../base/back-off.ts'
 import { ShoalError } from '../../../base/errors.ts'
 import { askOutside } from '../../../platform/outside/requests.ts'
 import { placeRefused } from '../../errors.ts'
@@ -68,7 +69,8 @@ export class BucketClient {
         if (attempt === bucketAttempts) throw error
         if (this.#skewMs !== usedSkewMs) continue
         if (!isPassing(error)) throw error
-        await sleep(this.#patience.pauseMs * 2 ** (attempt - 1))
+        const limits = { firstMs: this.#patience.pauseMs, maxMs: Number.POSITIVE_INFINITY }
+        await sleep(retryWaitMs({ jitter: Math.random }, limits, attempt))
       }
     }
   }

@@ -3,7 +3,6 @@
 import { required } from '../../../../protocol/base/assert.ts'
 import type { ClusterStatus } from '../../../../node/base/control.ts'
 import { controlRequest } from '../../../../node/cli/control-client.ts'
-import type { Client } from '../../../../node/client/client.ts'
 import { namespaces } from '../../../../node/client/resource-types.ts'
 import { secondsUntil } from '../../cluster.ts'
 import { count, type Figure, ratio, shown, timer } from '../../figures.ts'
