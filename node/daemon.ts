@@ -326,7 +326,8 @@ class Daemon {
     const { api, objects, copying } = this.#member = await runMember(deps, this.#options, address)
     // Clients and Pods are served now; none of them waits for these.
     const { runWorks } = await import('./works/run-works.ts')
-    await runWorks({ ...deps, ranges: location.network, holders: async () => (await copying.station()).holders }, api, this.#options.apiPort, objects)
+    const { defaultTolerationSeconds } = this.#options
+    await runWorks({ ...deps, defaultTolerationSeconds, ranges: location.network, holders: async () => (await copying.station()).holders }, api, this.#options.apiPort, objects)
     settle(trim)
     this.#tune()
     loaded()

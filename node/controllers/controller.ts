@@ -30,6 +30,8 @@ export interface ControllerDeps {
   readonly tokenKeyId?: string | undefined
   /** The agreed feature level. */
   readonly featureLevel?: (() => number) | undefined
+  /** For how long Pods that say nothing tolerate an unreachable node; 0 when absent. */
+  readonly defaultTolerationSeconds?: number | undefined
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
 }

@@ -60,6 +60,9 @@ export const daemonReturnMs = 60_000
 /** How often such a machine is asked whether it still runs. */
 export const outageLookMs = 1_000
 
+/** What waits for a higher feature level looks this often: no event announces it. */
+export const featureLevelPollMs = 5_000
+
 /** How often the leader is asked again whether the lease of a gone node is over. */
 export const takeoverPollMs = 250
 

@@ -48,6 +48,8 @@ export interface ControllersDeps {
   readonly ranges?: ControllerDeps['ranges']
   /** As in ControllerDeps. */
   readonly featureLevel?: ControllerDeps['featureLevel']
+  /** As in ControllerDeps. */
+  readonly defaultTolerationSeconds?: ControllerDeps['defaultTolerationSeconds']
   /** What other informers of this process hold. */
   readonly objects?: SharedObjects
   /** What a reconcile waits for if the thread has been busy for long. After a takeover there are thousands that ask nobody. */
@@ -90,6 +92,7 @@ class ControllersTerm implements Term {
       client, clock, informers: this.#informers, membership: deps.membership, takeover: deps.takeover, agreedTimeMs: deps.agreedTimeMs,
       ranges: deps.ranges,
       featureLevel: deps.featureLevel,
+      defaultTolerationSeconds: deps.defaultTolerationSeconds,
       refuses: deps.refuses ?? (() => Promise.resolve(false)),
       get rootCa() { return deps.rootCa },
       get tokenKeyId() { return deps.tokenKeyId },

@@ -24,6 +24,7 @@ import { hpaController } from './hpa/controller.ts'
 import { namespaceController } from './namespace/controller.ts'
 import { nodeLifecycleController } from './node-lifecycle/controller.ts'
 import { persistentVolumeController } from './persistent-volume/controller.ts'
+import { fencingController } from './persistent-volume/fencing/controller.ts'
 import { podGcController } from './pod-gc/controller.ts'
 import { replicaSetController } from './replicaset/controller.ts'
 import { replicationController } from './replicaset/replication-controller.ts'
@@ -56,6 +57,7 @@ export const controllers: readonly ControllerFactory[] = [
   disruptionController,
   storageClassController,
   persistentVolumeController,
+  fencingController,
   volumeAttributesController,
   volumeSnapshotController,
   attachDetachController,

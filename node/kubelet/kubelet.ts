@@ -62,6 +62,7 @@ import { containerMetricsText } from './stats/container-metrics.ts'
 import { type ContainerReaderDeps, readContainers, readMachinePressures } from './stats/container-reader.ts'
 import { recordFigures } from './stats/figures.ts'
 import { liftFence } from './unique/fence.ts'
+import { EndedTies } from './unique/ended-ties.ts'
 import { UniqueGuard } from './unique/guard.ts'
 import { WardenFiles } from './unique/warden-files.ts'
 import { UserRanges } from './user-ranges.ts'
@@ -182,6 +183,7 @@ class NodeKubelet implements Kubelet {
     this.#relist = new Relist({ ...deps, isBusy: () => this.#workers.values().some(({ busy }) => busy), hasPods: () => this.#workers.size > 0 || this.#isFenced(), onChange: (changed, all) => this.#runtimeChanged(changed, all) })
     this.#guard = new UniqueGuard({
       ...deps, client: this.#client, warden: new WardenFiles(options.wardenDirectory), freezer: this.instants.freezer,
+      endedTies: new EndedTies(options.dataDirectory), node,
       bootId: () => this.#machine?.bootId ?? '', wake: (uid) => this.#workers.get(uid)?.wake(),
     })
     this.#admitter = new Admitter({
@@ -231,7 +233,7 @@ class NodeKubelet implements Kubelet {
     this.#machine = await readMachine(this.#options.cgroupParent)
     this.#starter = this.#makeStarter(this.#machine)
     await this.#pressure.start()
-    this.#guard.start()
+    await this.#guard.start()
     await this.#devices.start()
     this.#stats.start()
     recordFigures({ ...this.#deps, pods: () => this.#pods.cache.list(), readyVolumes: () => this.#volumes.ready().list(), roomOf: (volume) => this.#rooms.of(volume), certificate: () => this.#certificate }, this.#options.nodeName)

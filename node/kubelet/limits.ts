@@ -248,8 +248,10 @@ export const unreadyGraceMs = 10_000
 export const leaseLookMs = 250
 /** The same while the lease is over and nothing of them was found running. */
 export const leaseOverLookMs = 2_000
-/** At the end of the lease their containers get this long to end by themselves; the warden waits little longer. */
-export const uniqueGraceSeconds = 1
+/** After the end of the lease their containers get at most this long: `leaseStopMs` less the time to kill. As in warden.sh. */
+export const uniqueGraceMs = 1_750
+/** Ties that are remembered as ended; the oldest is forgotten. The state on disk lags by seconds, in which far fewer end. */
+export const endedTiesMost = 1_000
 /** With less time left of the lease nothing unique is started: the runtime must be done with it before the end. */
 export const leaseStartMarginMs = 3_000
 /** A claim that meets a newer version of its Pod is made anew so often; then the Pod is looked at again. */

@@ -10,13 +10,18 @@ import { claimsOf } from './volumes/claims.ts'
 /** Access modes under which one node at a time writes. */
 const single = new Set(['ReadWriteOnce', 'ReadWriteOncePod'])
 
+/** Whether one node at a time writes to the claim's volume. One that is not known counts as such. */
+export function hasOneWriter(claim: PersistentVolumeClaim | undefined): boolean {
+  return claim?.spec?.accessModes?.some((mode) => single.has(mode)) ?? true
+}
+
 /** Whether the Pod has an identity that a StatefulSet gave it. */
 export const isOfStatefulSet = (pod: Pod): boolean => controllerOf(pod.metadata)?.kind === 'StatefulSet'
 
 /** Whether there must never be two of this Pod. `claim` finds a claim of the Pod's namespace; one that is not known counts as not shared. */
 export function isUniquePod(pod: Pod, claim: (name: string) => PersistentVolumeClaim | undefined): boolean {
   if (isOfStatefulSet(pod)) return true
-  return claimsOf(pod).some(({ name }) => claim(name)?.spec?.accessModes?.some((mode) => single.has(mode)) ?? true)
+  return claimsOf(pod).some(({ name }) => hasOneWriter(claim(name)))
 }
 
 /** Whether the Pod stops when its machine has no lease: it must be unique, and a second copy could start elsewhere. */

@@ -36,6 +36,8 @@ export interface WorksDeps {
   readonly peer: Peer
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
+  /** The option of that name. */
+  readonly defaultTolerationSeconds?: number | undefined
   /** The way to those who hold copies of volumes. */
   readonly holders: CopiesParts['holders']
   /** Starts a part, and stops it when the daemon ends. */
@@ -43,7 +45,7 @@ export interface WorksDeps {
 }
 
 /** Runs them here while the table of works says so. */
-export async function runWorks({ clock, logger, metrics, random, peer, ranges, run, store, holders }: WorksDeps, api: ApiServer, apiPort: number, objects: SharedObjects): Promise<void> {
+export async function runWorks({ clock, logger, metrics, random, peer, ranges, run, store, holders, defaultTolerationSeconds }: WorksDeps, api: ApiServer, apiPort: number, objects: SharedObjects): Promise<void> {
   // Each term of holding a work writes under its own epoch: what it still has under way when the work is lost, and given back
   // to this peer later, is refused.
   const fenced = (name: string, work: string) => (epoch: number) => api.transport({ name, groups: [mastersGroup] }, () => ({ work, epoch }))
@@ -52,6 +54,7 @@ export async function runWorks({ clock, logger, metrics, random, peer, ranges, r
       transport: fenced('system:kube-controller-manager', 'controllers'),
       clock, logger, metrics, random, membership: peer.members, takeover: peer.takeover, works: peer.works, agreedTimeMs: () => store.appliedTimeMs(), objects, afterLongTurn,
       ranges,
+      defaultTolerationSeconds,
       featureLevel: () => agreedLevel(store),
       refuses: (address, port) => refuses(address, port, signOfLifeMs),
       // The cluster may get another authority.

@@ -8,6 +8,7 @@ import { createControllers } from '../../node/controllers/manager.ts'
 import type { Deployment } from '../../node/objects/generated/apps-v1.ts'
 import type { Node, Pod } from '../../node/objects/generated/core-v1.ts'
 import { timestamp } from '../../node/base/clock.ts'
+import { tieAnnotation, tieOf } from '../../node/objects/pods/tie.ts'
 import { createScheduler } from '../../node/scheduler/scheduler.ts'
 import { seededRandom } from '../../protocol/base/random.ts'
 import { FakeApi, settle } from './fake-api.ts'
@@ -115,6 +116,8 @@ export class ControlPlane {
   readonly authority = { certificate: 'PEM' }
   /** How far this peer's wall clock is ahead of what is agreed. */
   clockAheadMs = 0
+  /** The agreed feature level. */
+  featureLevel = Number.POSITIVE_INFINITY
   #parts: Startable[] = []
 
   constructor() {
@@ -127,7 +130,7 @@ export class ControlPlane {
       transport: () => this.api, clock: this.clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
       membership: this.membership, takeover: this.takeover, works: this.works, refuses: (address: string) => this.signOfLife.then(() => this.refusing.has(address)), freeze: true,
     }
-    this.#parts = [createControllers({ ...shared, get rootCa() { return authority.certificate }, agreedTimeMs: () => this.clock.wallMs() - this.clockAheadMs }), createScheduler(shared)]
+    this.#parts = [createControllers({ ...shared, featureLevel: () => this.featureLevel, get rootCa() { return authority.certificate }, agreedTimeMs: () => this.clock.wallMs() - this.clockAheadMs }), createScheduler(shared)]
     for (const part of this.#parts) await part.start()
     await this.run()
   }
@@ -169,11 +172,20 @@ export class ControlPlane {
     if (node === undefined || this.membership.members().find((one) => one.name === node)?.state !== 'alive') return
     const path = `/api/v1/namespaces/${pod.metadata.namespace}/pods/${pod.metadata.name}`
     if (pod.metadata.deletionTimestamp !== undefined) this.api.remove(path)
+    else if (tieOf(pod)?.isRevoked === true) this.confirmFencing(pod)
     else if (!['Running', 'Succeeded', 'Failed'].includes(pod.status?.phase ?? '')) {
       const number = this.pods().indexOf(pod)
       const status = { phase: 'Running', podIP: `10.244.0.${number + 2}`, conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: timestamp(this.clock.wallMs()) }] }
       this.api.change(path, (old: Pod) => ({ ...old, status: { ...old.status, ...status } }))
     }
+  }
+
+  /** What a kubelet does about a tie that is revoked. */
+  confirmFencing({ metadata: { namespace, name } }: Pod): void {
+    this.api.change(`/api/v1/namespaces/${namespace}/pods/${name}`, (old: Pod) => {
+      const { [tieAnnotation]: _, ...annotations } = old.metadata.annotations ?? {}
+      return { ...old, metadata: { ...old.metadata, annotations } }
+    })
   }
 
   pods(): Pod[] {

@@ -1,5 +1,6 @@
 // Follows who is alive and writes it down: Ready becomes Unknown on a node that is gone, taints follow, Pods on it count as
 // not ready and are evicted by their tolerations; what must be unique only when the leader says that the node's lease is over.
+// Pods that are tied to the node wait for it.
 // It never acts on suspicion, and holds evictions back when many die at once.
 // When a node is back, its kubelet reports Ready again and the taints go; Pods are not moved back.
 import type { MembershipView, MemberView, TakeoverView } from '../../base/views.ts'
@@ -12,12 +13,14 @@ import { leases as leaseType, nodes as nodeType, persistentVolumeClaims as claim
 import type { Node, NodeCondition, Pod, Taint } from '../../objects/generated/core-v1.ts'
 import { fencedPodsAnnotation, fenceMore, fenceText } from '../../objects/pods/fence.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
+import { isTied } from '../../objects/pods/tie.ts'
 import { isUniquePod } from '../../objects/unique-pods.ts'
+import { lastingClaimKeysOf } from '../../objects/volumes/claims.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { heartbeatLimitMs, outageLookMs, takeoverPollMs } from '../limits.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
 import { Outages } from './outages.ts'
-import { brakeUntilMs, evictionOf, healthOf, mayForget, memberOf, type NodeHealth, planTaints, reachable, taintsAgainst, toldConditions, unknownConditions } from './plan.ts'
+import { brakeUntilMs, evictionOf, healthOf, mayForget, memberOf, type NodeHealth, planTaints, reachable, taintsAgainst, taintsAgainstTied, toldConditions, unknownConditions } from './plan.ts'
 import { TaintTimes } from './taint-times.ts'
 
 const leaseNamespace = 'kube-node-lease'
@@ -72,6 +75,9 @@ class NodeLifecycleController implements Controller {
         const node = kind === 'deleted' ? undefined : this.#nodes.cache.get(object.spec?.nodeName ?? '')
         if (node !== undefined) addUnlessWell(node)
       }),
+      this.#claims.onChange(({ object }) => {
+        if (object.metadata.deletionTimestamp !== undefined) this.#nodes.cache.list().forEach(addUnlessWell)
+      }),
       this.#membership.onChange(() => this.#nodes.cache.list().forEach(addUnlessWell)),
     )
   }
@@ -100,8 +106,9 @@ class NodeLifecycleController implements Controller {
     const health = member === undefined ? (byLease?.health ?? 'alive') : healthOf(member)
     // Asked at the same time: a machine that is gone takes long not to answer.
     const [marked, isOutage] = await Promise.all([this.#markWithUniquePods(node, health), member !== undefined && this.#outages.isOutage(member, node)])
+    const runsOn = isOutage || (health === 'gone' && await this.#tellTiedPods(node, member))
     const evictInMs = await this.#treatPods(this.#taintTimes.dated(marked), health, isOutage)
-    const waits = [byLease?.againInMs, evictInMs, isOutage ? outageLookMs : undefined].filter((one) => one !== undefined)
+    const waits = [byLease?.againInMs, evictInMs, runsOn ? outageLookMs : undefined].filter((one) => one !== undefined)
     return waits.length === 0 ? settled : { againAfterMs: Math.min(...waits) }
   }
 
@@ -115,12 +122,29 @@ class NodeLifecycleController implements Controller {
     return silentMs >= heartbeatLimitMs ? { health: 'gone', againInMs: heartbeatLimitMs } : { health: 'alive', againInMs: heartbeatLimitMs - silentMs }
   }
 
-  /** What must be unique is not ready on a gone node whatever the machine answers, so it does not wait for that answer. */
+  /** What needs a lease is not ready on a gone node whatever the machine answers, so it does not wait for that answer. */
   async #markWithUniquePods(node: Node, health: NodeHealth): Promise<Node> {
     const marked = await this.#mark(node, health)
-    const unique = health === 'gone' ? this.#podsOn(node).filter((pod) => this.#isUnique(pod)) : []
+    const unique = health === 'gone' ? this.#podsOn(node).filter((pod) => this.#isUnique(pod) && !isTied(pod)) : []
     await Promise.all(unique.map((pod) => this.#tell(pod, { isGone: true, leaves: false })))
     return marked
+  }
+
+  /** Tied Pods stay ready for as long as only the daemon is down, since nothing replaces them. Answers whether that is so. */
+  async #tellTiedPods(node: Node, member: MemberView | undefined): Promise<boolean> {
+    const tied = this.#podsOn(node).filter(isTied)
+    if (tied.length === 0) return false
+    if (member !== undefined && await this.#outages.isOutage(member, node, Number.POSITIVE_INFINITY)) return true
+    await Promise.all(tied.map((pod) => this.#tell(pod, { isGone: true, leaves: false })))
+    return false
+  }
+
+  /** The taints that drive a unique Pod from a gone node. A claim that is being deleted ties it no longer. */
+  #taintsAgainstUnique(pod: Pod, node: Node): readonly Taint[] {
+    const taints = taintsAgainst(pod, node, node.spec?.taints) ?? []
+    const claims = lastingClaimKeysOf(pod).map((key) => this.#claims.cache.get(key))
+    const stays = isTied(pod) && claims.length > 0 && claims.every((claim) => claim?.metadata.deletionTimestamp === undefined)
+    return stays ? taintsAgainstTied(pod, taints, this.#deps.defaultTolerationSeconds ?? 0) : taints
   }
 
   /** One that has ended stays, unless it is being deleted: its kubelet, which would have had the last word, is perhaps gone. */
@@ -129,7 +153,7 @@ class NodeLifecycleController implements Controller {
   }
 
   #isUnique(pod: Pod): boolean {
-    return isUniquePod(pod, (claim) => this.#claims.cache.get(`${pod.metadata.namespace}/${claim}`))
+    return isTied(pod) || isUniquePod(pod, (claim) => this.#claims.cache.get(`${pod.metadata.namespace}/${claim}`))
   }
 
   /** Conditions first, then the taints that follow from them; answers the node as it is then. */
@@ -212,10 +236,16 @@ class NodeLifecycleController implements Controller {
     const nowMs = this.#deps.clock.wallMs()
     const waits: number[] = []
     const due = pods.map((pod) => this.#pods.cache.get(keyOf(pod)) ?? pod).filter((pod) => {
-      const eviction = pod.metadata.deletionTimestamp === undefined ? evictionOf(pod, taintsAgainst(pod, node, node.spec?.taints), nowMs) : undefined
+      const eviction = pod.metadata.deletionTimestamp === undefined ? evictionOf(pod, this.#taintsAgainstUnique(pod, node), nowMs) : undefined
       if (eviction?.kind === 'at' && eviction.atMs > nowMs) waits.push(eviction.atMs - nowMs)
       return eviction === undefined || (eviction.kind === 'at' && eviction.atMs <= nowMs)
     })
+    // A tied Pod may run on. Its address is fenced only once it is marked, so that a node that returns cannot keep it.
+    const unmarked = due.filter((pod) => isTied(pod) && pod.metadata.deletionTimestamp === undefined)
+    if (unmarked.length > 0) {
+      await Promise.all(unmarked.map((pod) => this.#leave(pod, this.#taintsAgainstUnique(pod, node), 'gone')))
+      return takeoverPollMs
+    }
     const { name = '' } = node.metadata
     if (due.length > 0 && !(await this.#takeover.nodeIsOver(name))) waits.push(takeoverPollMs)
     else if (due.length > 0) {

@@ -1,6 +1,6 @@
 // Tells a machine whose daemon is down from one that is gone. Both are silent, and so agreed dead; but the first one's Pods run on, and
-// its supervisor starts the daemon again, which adopts them. Its kernel says so: it refuses connections to the kubelet. Pods that must be
-// unique are none of this: they end with the lease, whatever the machine does.
+// its supervisor starts the daemon again, which adopts them. Its kernel says so: it refuses connections to the kubelet. Pods that need a
+// lease are none of this: they end with the lease, whatever the machine does.
 import type { Clock } from '../../base/clock.ts'
 import type { MemberView } from '../../base/views.ts'
 import type { Node } from '../../objects/generated/core-v1.ts'
@@ -22,9 +22,9 @@ export class Outages {
   }
 
   /** Whether only the daemon of the member is down, and not yet for so long that its Pods should be replaced. */
-  async isOutage({ peerId, state, sinceMs }: MemberView, node: Node): Promise<boolean> {
+  async isOutage({ peerId, state, sinceMs }: MemberView, node: Node, mostMs = daemonReturnMs): Promise<boolean> {
     if (state !== 'dead') this.#silent.delete(peerId)
-    if (state !== 'dead' || this.#silent.get(peerId) === sinceMs || this.#deps.clock.bootMs() - sinceMs >= daemonReturnMs) return false
+    if (state !== 'dead' || this.#silent.get(peerId) === sinceMs || this.#deps.clock.bootMs() - sinceMs >= mostMs) return false
     const address = node.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address
     const port = node.status?.daemonEndpoints?.kubeletEndpoint?.Port
     const isRefused = address !== undefined && port !== undefined && await this.#deps.refuses(address, port)

@@ -8,7 +8,7 @@ import { podCondition, withPodCondition } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { wasShutDown } from '../../objects/pods/shutdown.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
-import { type Eviction, evictionTime, taintNotReady, taintUnreachable, taintUnschedulable } from '../../objects/pods/tolerations.ts'
+import { type Eviction, evictionTime, taintNotReady, taintUnreachable, taintUnschedulable, tolerates } from '../../objects/pods/tolerations.ts'
 import { brakeHoldMs, brakeLeastPeers } from '../limits.ts'
 
 /** `gone`: nothing that runs there can be reached or asked. */
@@ -100,6 +100,16 @@ export function evictionOf(pod: Pod, taints: readonly Taint[] | undefined, nowMs
 export function taintsAgainst(pod: Pod, node: Node, taints: readonly Taint[] | undefined): readonly Taint[] | undefined {
   const waits = wasShutDown(node) && controllerOf(pod.metadata) === undefined
   return waits ? taints?.filter(({ key }) => !ownKeys.has(key)) : taints
+}
+
+/**
+ * Of these taints, those that drive away a Pod that is tied to its node. It may be serving while the node is
+ * unreachable, and no replacement could start. So it stays, unless its author has named a time of their own.
+ */
+export function taintsAgainstTied(pod: Pod, taints: readonly Taint[], defaultSeconds: number): readonly Taint[] {
+  const hasOwnLimit = (taint: Taint): boolean => (pod.spec?.tolerations ?? [])
+    .some((one) => tolerates(one, taint) && ![0, defaultSeconds].includes(one.tolerationSeconds ?? 0))
+  return taints.filter((taint) => taint.key !== taintUnreachable || hasOwnLimit(taint))
 }
 
 /** Says in a Pod why it goes, for its owner's rules about failures. */

@@ -6,6 +6,7 @@ import { together } from '../../client/informer.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import { nodes as nodeType, persistentVolumeClaims as claimType, persistentVolumes as volumeType, pods as podType, storageClasses as classType } from '../../client/resource-types.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
+import { isOnInternet } from '../../objects/node-address.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { volumesDirectory } from '../../objects/volumes/annotations.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
@@ -116,7 +117,9 @@ class PersistentVolumeController implements Controller {
   #nodeChanged(sink: KeySink, node: Node): void {
     this.#replacer.nodeChanged(node)
     this.#unbound(sink)
-    for (const volume of this.#volumes.cache.byIndex(homeIndex, node.metadata.name ?? '')) {
+    // Whether the volumes of a public machine that is gone may be given up depends on which others are there.
+    const homes = [node, ...this.#nodes.cache.list().filter((one) => isUnreachable(one) && isOnInternet(one))]
+    for (const volume of homes.flatMap(({ metadata }) => this.#volumes.cache.byIndex(homeIndex, metadata.name ?? ''))) {
       sink.add(`${volumePrefix}${volume.metadata.name}`)
       const key = claimRefOf(volume)
       if (key === freeVolumes) continue
@@ -186,7 +189,8 @@ class PersistentVolumeController implements Controller {
       const claim = this.#claims.cache.get(key)
       const volume = this.#volumes.cache.get(claim?.spec?.volumeName ?? '')
       if (claim === undefined || volume === undefined || requestOf(claim) !== undefined) return []
-      return beginsEmpty(claim, volume, this.#classes.cache.get(classNameOf(volume))) ? [] : [volume]
+      const isRecreated = beginsEmpty(claim, volume, this.#classes.cache.get(classNameOf(volume)))
+      return isRecreated && this.#replacer.whyNotMovable(claim, volume) === undefined ? [] : [volume]
     })
   }
 

@@ -7,11 +7,13 @@ import type { StorageClass } from '../../objects/generated/storage-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { isShutDown } from '../../objects/pods/shutdown.ts'
+import { isTied } from '../../objects/pods/tie.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { abandonVolume, bindCompleted, boundByController, claimToRemake, olderStorageProvisioner, selectedNode, storageProvisioner } from '../../objects/volumes/annotations.ts'
 import { onPeerLossAnnotation } from '../../objects/volumes/classes.ts'
 import { copiesOf, newestCopy } from '../../objects/volumes/copies/copies.ts'
-import { copySettingsOf } from '../../objects/volumes/copies/settings.ts'
+import { copySettingsOf, isOn, oneLineSetting } from '../../objects/volumes/copies/settings.ts'
+import { isUnfenced, lonePublicMachine, oneLineReason } from '../../objects/volumes/fencing.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { previousVolume, replaceProgress } from '../../objects/volumes/replacing/annotations.ts'
 import { notAsking, requestOf } from '../../objects/volumes/replacing/request.ts'
@@ -32,6 +34,18 @@ export function goneHome(volume: PersistentVolume, nodes: readonly Node[]): stri
   return node === undefined || isUnreachable(node) ? home : undefined
 }
 
+/** Why the cluster must not give the volume up by itself, whatever its claim asks for; undefined if it may. */
+export function whyNotMovable({ claim, storageClass, nodes, users }: LossView, volume: PersistentVolume): string | undefined {
+  const home = homeOf(volume) ?? ''
+  const node = nodes.find(({ metadata }) => metadata.name === home)
+  // A person has removed the machine.
+  if (node === undefined) return undefined
+  const present = nodes.filter((one) => one === node || !isUnreachable(one))
+  if (lonePublicMachine(present) === home && !isOn(oneLineSetting, claim, storageClass)) return oneLineReason(home)
+  const mayWrite = isUnfenced(volume) || users.some((pod) => isTied(pod) && !isPodTerminal(pod))
+  return mayWrite ? `${home} has not confirmed that its Pods stop when it is cut off` : undefined
+}
+
 /** Whether the claim is made anew by itself when its peer is gone: its class says so, and it has not asked to come back from a copy. */
 export function beginsEmpty(claim: PersistentVolumeClaim, volume: PersistentVolume, storageClass: StorageClass | undefined): boolean {
   if (storageClass?.metadata.annotations?.[onPeerLossAnnotation] !== 'recreate' || requestOf(claim) !== undefined) return false
@@ -39,11 +53,13 @@ export function beginsEmpty(claim: PersistentVolumeClaim, volume: PersistentVolu
 }
 
 /** Steps towards a new claim, or undefined when the volume is not given up. */
-export function planLoss({ claim, storageClass, nodes, users }: LossView, volume: PersistentVolume): ClaimPlan | undefined {
+export function planLoss(view: LossView, volume: PersistentVolume): ClaimPlan | undefined {
+  const { claim, storageClass, nodes, users } = view
   const isAsked = claim.metadata.annotations?.[abandonVolume] === volume.metadata.name
   // While a Pod may still be there the volume is not given up by itself: the peer may come back with it.
   const isAutomatic = beginsEmpty(claim, volume, storageClass) && goneHome(volume, nodes) !== undefined
     && !users.some((pod) => (pod.spec?.nodeName ?? '') !== '')
+    && whyNotMovable(view, volume) === undefined
   const noted = volume.metadata.annotations?.[claimToRemake]
   if (!isAsked && !isAutomatic) return noted === undefined ? undefined : { step: { kind: 'remember', volume, text: undefined } }
   const text = remakeText(claim)
@@ -84,8 +100,11 @@ export function waitingMessage(
     const lost = `The volume of its claim ${name} lies on the peer ${home}, which ${how}`
     const copy = newestCopy(volume)
     if (copy !== undefined) return `${lost}. ${outlook(whyNot(volume))} To go on now from the copy of ${copy.at}: shoal volume recover ${namespace}/${name}`
+    const held = whyNot(volume) ?? ''
+    const abandon = `To give up the data and begin empty elsewhere: shoal volume abandon ${namespace}/${name}.`
+    if (held !== '') return `${lost}. ${outlook(held)} ${abandon}`
     const always = volume.spec?.storageClassName === undefined ? '' : ` To have that done always: kubectl annotate storageclass ${volume.spec.storageClassName} ${onPeerLossAnnotation}=recreate`
-    return `${lost}: the Pod waits until it is back. To give up the data and begin empty elsewhere: shoal volume abandon ${namespace}/${name}.${always}`
+    return `${lost}: the Pod waits until it is back. ${abandon}${always}`
   }
   return undefined
 }

@@ -16,6 +16,7 @@ import { isPodTerminal, podCondition } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { volumeFailed } from '../errors.ts'
 import { resyncMs, syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
+import { tieAnnotation } from '../../objects/pods/tie.ts'
 import { evictions } from '../metrics.ts'
 import { oneByOne } from '../one-by-one.ts'
 import { probeAttempt } from '../probes/handlers.ts'
@@ -161,6 +162,7 @@ export class PodWorker implements StoppablePod {
     const hasGates = (specOf(pod).readinessGates ?? []).length > 0
     // Who adopts it may want it guarded.
     const isAdopted = controllerOf(before.metadata)?.uid !== controllerOf(pod.metadata)?.uid
+    if (before.metadata.annotations?.[tieAnnotation] !== pod.metadata.annotations?.[tieAnnotation]) return this.retryNow()
     // While this peer was away, others may have called the Pod unready: it says at once how it is.
     const ready = [before, pod].map((each) => podCondition(each, 'Ready')?.status)
     if (hasGates || isAdopted || before.metadata.deletionTimestamp !== pod.metadata.deletionTimestamp || ((before.status?.phase !== pod.status?.phase || ready[0] !== ready[1]) && !this.#status.isLast(pod))) this.wake()
@@ -282,7 +284,7 @@ export class PodWorker implements StoppablePod {
   async #pass(): Promise<void> {
     this.#planned = undefined
     this.#attempts.beginPass()
-    const unleased = await this.#deps.guard.held(this.#pod)
+    const unleased = await this.#deps.guard.held(this.#pod, this.#gone)
     const held = this.#deps.isShuttingDown?.() === true ? shuttingDown : unleased
     if (this.#gone || this.#pod.metadata.deletionTimestamp !== undefined) {
       this.#busy = true

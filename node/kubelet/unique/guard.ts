@@ -2,6 +2,7 @@
 // the log, and when the lease ends its containers are stopped at once. They come back with the lease, unless the others have
 // replaced the Pod: whoever does so deletes the very version that it saw before it asked whether the lease is over, and the
 // claim has made another one. The warden does the same when this process cannot.
+// A Pod that is tied to this machine is exempt, until its tie is revoked and the guard has confirmed that.
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Metrics } from '../../base/metrics.ts'
@@ -9,15 +10,19 @@ import type { LeaseView, TakeoverView } from '../../base/views.ts'
 import type { Client } from '../../client/client.ts'
 import { isConflict, isNotFound } from '../../client/errors.ts'
 import { persistentVolumeClaims, pods } from '../../client/resource-types.ts'
+import { fencedPods } from '../../objects/pods/fence.ts'
+import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
+import { type Tie, tieOf, tiePatch } from '../../objects/pods/tie.ts'
 import { isOfStatefulSet, isUniquePod } from '../../objects/unique-pods.ts'
 import { claimsOf } from '../../objects/volumes/claims.ts'
-import type { PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
+import type { Node, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
 import { isRuntimeNotFound } from '../errors.ts'
-import { claimAttempts, leaseLookMs, leaseOverLookMs, leaseStartMarginMs, uniqueGraceSeconds } from '../limits.ts'
+import { claimAttempts, leaseLookMs, leaseOverLookMs, leaseStartMarginMs, uniqueGraceMs } from '../limits.ts'
 import { uniquePods, uniqueStops } from '../metrics.ts'
 import { identityOf, specOf } from '../view.ts'
 import type { Waiting } from '../view.ts'
 import type { Runtime } from '../runtime/types.ts'
+import type { EndedTies } from './ended-ties.ts'
 import type { WardenFiles } from './warden-files.ts'
 
 /** The Pod's annotation: the peer that claimed it last, and when. */
@@ -32,6 +37,9 @@ export interface GuardDeps {
   readonly lease: LeaseView
   readonly takeover: TakeoverView
   readonly warden: WardenFiles
+  readonly endedTies: EndedTies
+  /** This machine's Node. */
+  readonly node: () => Node | undefined
   /** Thaws a Pod that is frozen for a copy of its volume, so that it can be stopped. */
   readonly freezer?: { release(podUid: string): void }
   /** Identity of this boot of the machine: a lease counts by the clock of one. */
@@ -43,13 +51,16 @@ export interface GuardDeps {
 /** Why a container is not there: reason and cause as the API shows them. */
 const noLease: Waiting = { reason: 'NoLease', message: 'the Pod must be unique, and its peer has no lease: it does not hear the leader of a majority' }
 const unclaimed: Waiting = { reason: 'NoLease', message: 'the Pod must be unique, and its claim by this peer is not agreed yet' }
+const predecessorRuns: Waiting = { reason: 'ContainerCreating', message: 'a Pod that was replaced while this peer was away is still being stopped' }
 const otherRuns = (peer: string): Waiting => ({ reason: 'NoLease', message: `the Pod must be unique, and the lease of peer ${peer}, which ran it under this Node's name, is not over` })
 
 export class UniqueGuard {
   readonly #deps: GuardDeps
   /** The unique Pods of this peer, and under which lease each was claimed last. */
-  readonly #unique = new Map<string, { claimedIn: number | undefined }>()
+  readonly #unique = new Map<string, { claimedIn: number | undefined; readonly graceMs: number }>()
   readonly #others = new Set<string>()
+  /** Pods whose tie is revoked. They are looked at with each renewal of the lease, until it is removed. */
+  readonly #revoked = new Set<string>()
   /** The lease's end as far as it counts here. */
   #untilMs = 0
   /** Leases without a gap between them are one. */
@@ -64,9 +75,10 @@ export class UniqueGuard {
   }
 
   /** The lease of the daemon before this one is this peer's lease: its Pods run on under it. */
-  start(): void {
-    const { lease, warden, bootId } = this.#deps
+  async start(): Promise<void> {
+    const { lease, warden, bootId, endedTies } = this.#deps
     this.#stopped = false
+    await endedTies.load()
     warden.prepare()
     const noted = warden.lease()
     if (noted?.peerId === lease.peerId && noted.bootId === bootId()) this.#untilMs = noted.untilMs
@@ -83,9 +95,13 @@ export class UniqueGuard {
   }
 
   /** Why nothing of the Pod may start now; undefined when nothing speaks against it. To be asked before each look at a Pod. */
-  async held(pod: Pod): Promise<Waiting | undefined> {
+  async held(pod: Pod, isGone = false): Promise<Waiting | undefined> {
     const { uid } = identityOf(pod)
-    if (!this.#unique.has(uid) && (!this.#others.has(uid) || isOfStatefulSet(pod))) await this.#classify(pod)
+    const tie = tieOf(pod)
+    this.#revoked.delete(uid)
+    if (tie === undefined) await this.#guard(pod)
+    else if (isGone || isPodTerminal(pod) || pod.metadata.deletionTimestamp !== undefined) await this.#noteEnd(tie)
+    else await this.#followTie(pod, tie)
     return this.#unique.has(uid) && !this.#leased() ? noLease : undefined
   }
 
@@ -96,6 +112,7 @@ export class UniqueGuard {
   async claim(pod: Pod, adopt: (newer: Pod) => void): Promise<Waiting | undefined> {
     const { uid } = identityOf(pod)
     const known = this.#unique.get(uid)
+    if (claimsOf(pod).length > 0 && await this.#predecessorRuns(uid)) return predecessorRuns
     if (known === undefined) return undefined
     const session = this.#session
     if (this.heldNow(uid) === unclaimed) {
@@ -113,7 +130,7 @@ export class UniqueGuard {
   heldNow(podUid: string): Waiting | undefined {
     const known = this.#unique.get(podUid)
     if (known === undefined) return undefined
-    if (this.#deps.clock.bootMs() + leaseStartMarginMs >= this.#untilMs) return noLease
+    if (!this.#leased(leaseStartMarginMs)) return noLease
     return known.claimedIn === this.#session ? undefined : unclaimed
   }
 
@@ -122,8 +139,9 @@ export class UniqueGuard {
     return this.#deps.warden.pods()
   }
 
-  /** Nothing of the Pod is left. */
+  /** Nothing of the Pod is left to guard. */
   forget(podUid: string): void {
+    this.#revoked.delete(podUid)
     this.#others.delete(podUid)
     this.#unique.delete(podUid)
     this.#deps.warden.forgetPod(podUid)
@@ -134,8 +152,57 @@ export class UniqueGuard {
     this.#deps.metrics.gauge(uniquePods).set({}, this.#unique.size)
   }
 
-  #leased(): boolean {
-    return this.#deps.clock.bootMs() < this.#untilMs
+  #leased(forMs = 0): boolean {
+    return this.#deps.clock.bootMs() + forMs < this.#untilMs
+  }
+
+  /** Guards the Pod if it must be unique. Answers false while that is not known. */
+  async #guard(pod: Pod): Promise<boolean> {
+    const { uid } = identityOf(pod)
+    if (!this.#unique.has(uid) && (!this.#others.has(uid) || isOfStatefulSet(pod))) await this.#classify(pod)
+    return this.#unique.has(uid) || this.#others.has(uid)
+  }
+
+  /** A revoked tie is given up only under a lease, so that the change never stops the Pod. */
+  async #followTie(pod: Pod, tie: Tie): Promise<void> {
+    const { uid } = identityOf(pod)
+    const hasEnded = this.#deps.endedTies.has(tie.id)
+    const mayConfirm = this.#leased(leaseStartMarginMs)
+    const holds = !hasEnded && !(tie.isRevoked && mayConfirm)
+    if (holds) this.forget(uid)
+    if (hasEnded || tie.isRevoked) this.#revoked.add(uid)
+    if (!holds && await this.#guard(pod) && mayConfirm) await this.#confirm(pod, tie)
+  }
+
+  /** Tells the cluster that the Pod is fenced, after the disk and the warden know it. */
+  async #confirm(pod: Pod, tie: Tie): Promise<void> {
+    const { client, endedTies, runtime, warden } = this.#deps
+    const { namespace, name, uid } = identityOf(pod)
+    try {
+      await endedTies.add(tie.id)
+      if (this.#unique.has(uid)) warden.notePod(uid, (await runtime.listSandboxes(uid)).map(({ id }) => id))
+      await client.resource(pods).patch(name, namespace, tiePatch(pod, null), { subresource: 'status' })
+    } catch (error) {
+      if (isConflict(error) || isNotFound(error)) return
+      this.#deps.logger.warn('the fencing of a Pod could not be confirmed; trying again', { pod: name, namespace, error })
+    }
+  }
+
+  /** A full disk must not keep a Pod from ending. */
+  async #noteEnd({ id }: Tie): Promise<void> {
+    try {
+      await this.#deps.endedTies.add(id)
+    } catch (error) {
+      this.#deps.logger.warn('the end of a tied Pod could not be noted on the disk', { tie: id, error })
+    }
+  }
+
+  /** A tied Pod that was deleted while this machine was away has run on, and its successor gets the same folder. */
+  async #predecessorRuns(podUid: string): Promise<boolean> {
+    const node = this.#deps.node()
+    const replaced = node === undefined ? [] : fencedPods(node).filter(({ uid }) => uid !== podUid && !this.#unique.has(uid))
+    const containers = await Promise.all(replaced.map(({ uid }) => this.#deps.runtime.listContainers(uid)))
+    return containers.flat().some(({ state }) => state === 'running')
   }
 
   /** Whether it must be unique: what a StatefulSet controls is, and a Pod may be adopted late; access modes never change. */
@@ -156,7 +223,8 @@ export class UniqueGuard {
       return
     }
     this.#others.delete(uid)
-    this.#unique.set(uid, { claimedIn: undefined })
+    const graceMs = (specOf(pod).terminationGracePeriodSeconds ?? Number.POSITIVE_INFINITY) * 1000
+    this.#unique.set(uid, { claimedIn: undefined, graceMs })
     this.#count()
     if (this.#unique.size === 1) this.#note()
     // What a daemon before this one has started may run already.
@@ -196,6 +264,7 @@ export class UniqueGuard {
     if (hadEnded) this.#session++
     this.#note()
     if (hadEnded) for (const uid of this.#unique.keys()) this.#deps.wake(uid)
+    for (const uid of [...this.#revoked]) this.#deps.wake(uid)
   }
 
   #note(): void {
@@ -235,6 +304,8 @@ export class UniqueGuard {
     const { runtime, logger, metrics, wake, freezer } = this.#deps
     freezer?.release(uid)
     const running = (await runtime.listContainers(uid)).filter(({ state }) => state === 'running')
+    const known = this.#unique.get(uid)
+    if (known === undefined) return false
     if (running.length === 0) {
       // Nothing is left for the warden; what starts under the next lease is noted before.
       if (!this.#leased()) this.#deps.warden.forgetPod(uid)
@@ -242,14 +313,24 @@ export class UniqueGuard {
     }
     logger.warn('the lease is over: a Pod that must be unique is stopped', { uid })
     metrics.counter(uniqueStops).add({})
-    await Promise.all(running.map(async ({ id }) => {
-      try {
-        await runtime.stopContainer(id, uniqueGraceSeconds)
-      } catch (error) {
-        if (!isRuntimeNotFound(error)) throw error
-      }
-    }))
+    const leftMs = Math.max(0, this.#untilMs + uniqueGraceMs - this.#deps.clock.bootMs())
+    await Promise.all(running.map(({ id }) => this.#stopContainer(id, Math.min(known.graceMs, leftMs))))
     wake(uid)
     return true
+  }
+
+  /** The runtime counts whole seconds, so a second call ends the grace on time. */
+  async #stopContainer(id: string, graceMs: number): Promise<void> {
+    const { runtime, clock } = this.#deps
+    const overdue = Promise.withResolvers<void>()
+    const timer = graceMs % 1000 === 0 ? undefined : clock.after(graceMs, overdue.resolve)
+    try {
+      const killed = overdue.promise.then(() => runtime.stopContainer(id, 0))
+      await Promise.race([runtime.stopContainer(id, Math.ceil(graceMs / 1000)), killed])
+    } catch (error) {
+      if (!isRuntimeNotFound(error)) throw error
+    } finally {
+      timer?.cancel()
+    }
   }
 }

@@ -6,14 +6,14 @@
 set -u
 folder=${1:-/run/shoal/warden}
 thaw=$(dirname "$0")/../volumes/instant/freezing/thaw.sh
-# The daemon gives containers a second to end by themselves; after this long nothing may run.
-grace_ms=1250
+# The daemon gives containers this long to end by themselves (uniqueGraceMs); then nothing may run.
+grace_ms=1750
 period=0.5
 rest_rounds=4
 
 # Waits without a process of its own.
 exec {idle}<> <(:)
-pause() { read -rt "$period" -u "$idle"; }
+pause() { read -rt "${1:-$period}" -u "$idle"; }
 
 # Milliseconds by the boot-time clock, which goes on while the machine sleeps.
 now_ms() {
@@ -70,13 +70,21 @@ end_pods() {
 }
 
 resting=0
+sooner=
 while :; do
-  pause
+  pause "$sooner"
+  sooner=
   pods=("$folder"/pods/*)
   [ -e "${pods[0]}" ] || continue
   lease_end_ms
   now_ms
-  [ "$now" -ge $((end + grace_ms)) ] || { resting=0; continue; }
+  left_ms=$((end + grace_ms - now))
+  if [ "$left_ms" -gt 0 ]; then
+    # The last pause ends with the grace, and not up to a period after it.
+    [ "$left_ms" -lt 500 ] && printf -v sooner '0.%03d' "$left_ms"
+    resting=0
+    continue
+  fi
   # While nothing is found there is no need to look at every process twice a second.
   [ "$resting" -gt 0 ] && { resting=$((resting - 1)); continue; }
   if end_pods; then

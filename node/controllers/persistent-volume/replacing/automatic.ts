@@ -32,7 +32,8 @@ export function whyNotAutomatic(view: AutomaticView): string | undefined {
   if (newestCopy(volume) === undefined) return 'it has no copy'
   const staying = besides(view).find((one) => afterMs(one.claim) === undefined || newestCopy(one.volume) === undefined)
   if (staying !== undefined) return `the claim ${staying.claim.metadata.name} of the same Pod cannot`
-  return isWave(home, nodes) ? 'many peers went at once, which looks like a power cut or a broken network' : undefined
+  if (isWave(home, nodes)) return 'many peers went at once, which looks like a power cut or a broken network'
+  return [view, ...besides(view)].map(view.whyNotMovable).find((reason) => reason !== undefined)
 }
 
 /** The request, once it is due; undefined if there will be none. */

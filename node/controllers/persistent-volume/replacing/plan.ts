@@ -73,6 +73,8 @@ function obstacleOf(attempt: Attempt): string | undefined {
   if (request.source === current && isToBeFilled(volume)) return 'it is still being filled.'
   if (successorOf(attempt)?.metadata.deletionTimestamp !== undefined) return 'the new volume was deleted.'
   if (request.because === 'peer-loss' && !isGone) return `${from} is back.`
+  const held = request.because === 'peer-loss' ? attempt.whyNotMovable(attempt) : undefined
+  if (held !== undefined) return `${held}.`
   if (request.because === 'drain' && node(from)?.spec?.unschedulable !== true) return 'the drain has ended.'
   // It would be made anew on the old peer as often as it is ended, and never find its volume on another.
   const pinned = users.find((pod) => mayRun(pod) && namesItsNode(pod) && controllerOf(pod.metadata) !== undefined)

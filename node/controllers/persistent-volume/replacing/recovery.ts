@@ -49,7 +49,7 @@ function planFilled(attempt: Attempt, successor: PersistentVolume): ReplacingPla
   const [wanted = filling.copy] = sourcesOf(successor)
   const isOlder = instantOf(filling.copy) !== instantOf(wanted)
   const older = isOlder ? ' Newer copies could not be read.' : ''
-  return finishing(attempt, successor, `The claim goes on from the copy of ${filling.copy.at}, on ${progress.place}.${older}`)
+  return finishing(attempt, successor, `The claim goes on from the copy of ${filling.copy.at}, on ${progress.place}. It lacks what was written since.${older}`)
 }
 
 function finishing(attempt: Attempt, successor: PersistentVolume, outcome: string): ReplacingPlan {

@@ -22,7 +22,7 @@ import { setFinalizers } from '../../finalizers.ts'
 import { takeoverPollMs } from '../../limits.ts'
 import { deleteObject } from '../../writing.ts'
 import { type ActDeps, createVolume, patchClaim, patchVolume } from '../act.ts'
-import { goneHome } from '../loss.ts'
+import { beginsEmpty, goneHome, whyNotMovable } from '../loss.ts'
 import { type AutomaticView, planAutomatic, whyNotAutomatic } from './automatic.ts'
 import { planReplacing } from './plan.ts'
 import { planPod } from './pod-plan.ts'
@@ -73,7 +73,16 @@ export class Replacer {
   /** Why the claim does not come back by itself, see `whyNotAutomatic`. */
   whyNotAutomatic(claim: PersistentVolumeClaim | undefined): string | undefined {
     const view = claim === undefined ? undefined : this.#viewOf(claim)
-    return view === undefined ? '' : whyNotAutomatic(view)
+    if (view === undefined) return ''
+    const isRecreated = beginsEmpty(view.claim, view.volume, this.#deps.classes.cache.get(classNameOf(view.claim)))
+    return isRecreated ? view.whyNotMovable(view) : whyNotAutomatic(view)
+  }
+
+  /** Why the cluster must not give up the claim's volume by itself, see `whyNotMovable`. */
+  whyNotMovable(claim: PersistentVolumeClaim, volume: PersistentVolume): string | undefined {
+    const { classes, nodes, usersOf } = this.#deps
+    const storageClass = classes.cache.get(classNameOf(claim))
+    return whyNotMovable({ claim, storageClass, nodes: nodes.cache.list(), users: usersOf(keyOf(claim)) }, volume)
   }
 
   /** Takes the volume's next step; false if it has none that is about a replacement. */
@@ -125,6 +134,7 @@ export class Replacer {
       nowMs: clock.wallMs(),
       featureLevel: featureLevel?.() ?? copiesLevel,
       afterMs: (one) => copySettingsOf(one, classes.cache.get(classNameOf(one)))?.comeBackAfterMs,
+      whyNotMovable: (one) => this.whyNotMovable(one.claim, one.volume),
       goneForMs: (peer) => this.#goneForMs(peer),
     }
   }

@@ -74,11 +74,12 @@ export function stopping(attempt: Attempt, successor: PersistentVolume): Replaci
 }
 
 /** Gives the claim its new volume and ends the request, in one write. */
-export function switching({ volume, progress, nowMs }: Attempt, successor: PersistentVolume, message: string): ReplacingPlan {
+export function switching({ volume, request, progress, nowMs }: Attempt, successor: PersistentVolume, message: string): ReplacingPlan {
   const ended = progressAnnotation({ ...progress, state: 'done', message, at: timestamp(nowMs) })
   const annotations = { ...notAsking, ...ended, [previousVolume]: volume.metadata.name ?? '' }
   return {
     step: { kind: 'claim', annotations, volumeName: successor.metadata.name ?? '' },
-    tell: { type: 'Normal', reason: 'VolumeReplaced', message },
+    // Only a move keeps all that was written.
+    tell: { type: request.source === current ? 'Normal' : 'Warning', reason: 'VolumeReplaced', message },
   }
 }

@@ -16,6 +16,8 @@ export interface ReplacingView {
   readonly siblings: readonly Sibling[]
   readonly nowMs: number
   readonly featureLevel: number
+  /** Why the cluster must not give up the volume of this claim, or of a sibling, by itself. */
+  readonly whyNotMovable: (bound: Sibling) => string | undefined
 }
 
 /** Another claim of the same Pod. */

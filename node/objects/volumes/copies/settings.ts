@@ -19,6 +19,10 @@ export const everySetting = 'shoal.dev/copy-every'
 export const bucketSetting = 'shoal.dev/copy-to-bucket'
 /** The claim starts from its newest copy by itself once its peer has been gone so long: `10m`, or `never`. */
 export const comeBackSetting = 'shoal.dev/come-back-after'
+/** `true`: it also leaves the only public machine by itself if all others stand behind one line. */
+export const oneLineSetting = 'shoal.dev/come-back-behind-one-line'
+/** `true`: its Pods run only under a lease, although the volume ties them to their machine. */
+export const fencingSetting = 'shoal.dev/fencing'
 /** A command that runs in the volume's Pod before each copy: a line for `sh -c`, or a JSON list of words. */
 export const hookSetting = 'shoal.dev/before-copy'
 /** The container in which it runs; the first that mounts the volume if absent. */
@@ -66,11 +70,15 @@ function commandIn(text: string): readonly string[] | undefined {
   return words.length > 0 && words.every((word) => typeof word === 'string') ? words : undefined
 }
 
+const flagRule = { accepts: (text: string) => text === 'true' || text === 'false', expected: 'true or false' }
+
 const rules: ReadonlyMap<string, { readonly accepts: (text: string) => boolean; readonly expected: string }> = new Map([
   [copiesSetting, { accepts: (text: string) => countIn(text) !== undefined, expected: `a number of other peers from 0 to ${mostPeers}` }],
   [everySetting, { accepts: (text: string) => durationIn(text) !== undefined, expected: 'a time from 10s to 30d, such as 5m' }],
-  [bucketSetting, { accepts: (text: string) => text === 'true' || text === 'false', expected: 'true or false' }],
+  [bucketSetting, flagRule],
   [comeBackSetting, { accepts: (text: string) => text === 'never' || durationIn(text) !== undefined, expected: 'never, or a time from 10s to 30d, such as 10m' }],
+  [oneLineSetting, flagRule],
+  [fencingSetting, flagRule],
   [hookSetting, { accepts: (text: string) => commandIn(text) !== undefined, expected: `a line for sh, or a JSON list of words, of at most ${hookMostChars} characters` }],
   [hookContainerSetting, { accepts: (text: string) => dnsLabel(text).length === 0, expected: 'the name of a container' }],
 ])
@@ -112,3 +120,8 @@ export function settingsIn(...layers: Layers): CopySettings | undefined {
 /** The settings of a claim; undefined if it asks for no copy. */
 export const copySettingsOf = (claim: PersistentVolumeClaim, storageClass: StorageClass | undefined): CopySettings | undefined =>
   settingsIn(storageClass?.parameters, storageClass?.metadata.annotations, claim.metadata.annotations)
+
+/** Whether the claim, or else its class, says `true` for this setting. */
+export function isOn(setting: string, claim: PersistentVolumeClaim, storageClass: StorageClass | undefined): boolean {
+  return saidIn([storageClass?.parameters, storageClass?.metadata.annotations, claim.metadata.annotations], setting) === 'true'
+}

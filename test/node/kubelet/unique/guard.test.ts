@@ -56,7 +56,7 @@ describe('kubelet / unique / guard', () => {
     await bench.ready('web')
     const claimed = (await bench.pod('db-0'))?.metadata.annotations?.[claimAnnotation]
     await endLease()
-    ok(bench.runtime.calls.includes('stopContainer main 1'))
+    ok(bench.runtime.calls.includes('stopContainer main 2'))
     equal(running().length, 1)
     await waits('db-0')
     await bench.until('the warden has nothing to do', 'db-0', () => !existsSync(warden('pods', uid)))

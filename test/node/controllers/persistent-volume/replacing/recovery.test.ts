@@ -159,6 +159,7 @@ describe('controllers / persistent volume / replacing / recovery', () => {
   it('a claim that begins empty keeps its copies, and can go back to one', async () => {
     world = await World.of(['b', 'c'])
     await recreate()
+    await world.steps(2)
     const id = await world.copy(['b'])
     world.kill('a')
     await world.until('it runs, empty', () => world.starts.length === 2, 5000)

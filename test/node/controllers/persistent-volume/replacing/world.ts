@@ -5,6 +5,7 @@ import { timestamp } from '../../../../../node/base/clock.ts'
 import { createClient } from '../../../../../node/client/client.ts'
 import { persistentVolumeClaims, persistentVolumes, pods } from '../../../../../node/client/resource-types.ts'
 import type { Event, Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../../node/objects/generated/core-v1.ts'
+import { tieOf } from '../../../../../node/objects/pods/tie.ts'
 import { claimsOf } from '../../../../../node/objects/volumes/claims.ts'
 import { assignmentAnnotation } from '../../../../../node/objects/volumes/copies/assignment.ts'
 import { answersTo, isToBeFilled, sourcesOf } from '../../../../../node/objects/volumes/copies/copies.ts'
@@ -185,6 +186,7 @@ export class World {
       await this.#client.resource(pods).delete(name, 'default', { gracePeriodSeconds: 0 })
       return
     }
+    if (tieOf(pod)?.isRevoked === true) this.plane.confirmFencing(pod)
     const volumes = claimsOf(pod).map((claim) => this.volume(claim.name.replace('-db-0', '')))
     const isClosed = pod.status?.phase !== 'Running' && volumes.some((volume) => whyClosed(volume) !== undefined)
     if (this.#running.has(uid) || isClosed || volumes.some((volume) => homeOf(volume) !== node)) return

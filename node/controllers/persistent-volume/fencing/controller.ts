@@ -1,0 +1,110 @@
+// Ties Pods to their machine, and has them fenced again when their claims ask to be movable. See plan.ts for what is
+// decided. Keys are claims.
+import { servingLevel } from '../../../../protocol/message/limits.ts'
+import type { WorkResult } from '../../../base/work-queue.ts'
+import { together } from '../../../client/informer.ts'
+import { keyOf } from '../../../client/object-cache.ts'
+import { nodes, persistentVolumeClaims, persistentVolumes, pods, storageClasses } from '../../../client/resource-types.ts'
+import type { Node, PersistentVolume, Pod } from '../../../objects/generated/core-v1.ts'
+import { fencedPods } from '../../../objects/pods/fence.ts'
+import { tiePatch } from '../../../objects/pods/tie.ts'
+import { isUnreachable } from '../../../objects/pods/tolerations.ts'
+import { claimKeysOf } from '../../../objects/volumes/claims.ts'
+import { lonePublicMachine, placeOf, unfencedAnnotation } from '../../../objects/volumes/fencing.ts'
+import { classNameOf } from '../../../objects/volumes/matching.ts'
+import { type Controller, type ControllerDeps, type KeySink, settled } from '../../controller.ts'
+import { featureLevelPollMs } from '../../limits.ts'
+import { patchVolume } from '../act.ts'
+import { type FencingView, isFencedNow, planTie, type Storage } from './plan.ts'
+
+const claimIndex = 'claim'
+
+/** All that the plans read of a Node. */
+const summaryOf = (node: Node): string => JSON.stringify([placeOf(node), isUnreachable(node), fencedPods(node).length])
+
+/** The controller that says which Pods run without a lease. */
+export function fencingController(deps: ControllerDeps): Controller {
+  return new FencingController(deps)
+}
+
+class FencingController implements Controller {
+  readonly name = 'fencing'
+  readonly #deps: ControllerDeps
+  readonly #claims
+  readonly #volumes
+  readonly #classes
+  readonly #nodes
+  readonly #pods
+  /** Kept until a Node changes: making it reads all of them. */
+  #view: FencingView | undefined
+
+  constructor(deps: ControllerDeps) {
+    this.#deps = deps
+    this.#claims = deps.informers.of(persistentVolumeClaims)
+    this.#volumes = deps.informers.of(persistentVolumes)
+    this.#classes = deps.informers.of(storageClasses)
+    this.#nodes = deps.informers.of(nodes)
+    this.#pods = deps.informers.of(pods)
+    this.#pods.addIndex(claimIndex, claimKeysOf)
+  }
+
+  watch(sink: KeySink): () => void {
+    const addAll = (): void => this.#claims.cache.keys().forEach((key) => sink.add(key))
+    return together(
+      this.#claims.onChange(({ object }) => sink.add(keyOf(object))),
+      this.#classes.onChange(addAll),
+      this.#pods.onChange(({ object }) => claimKeysOf(object).forEach((key) => sink.add(key))),
+      this.#volumes.onChange(({ object }) => {
+        const claim = object.spec?.claimRef
+        if (claim !== undefined) sink.add(`${claim.namespace}/${claim.name}`)
+      }),
+      this.#nodes.onChange(({ kind, object, previous }) => {
+        if (kind === 'updated' && summaryOf(object) === summaryOf(previous)) return
+        this.#view = undefined
+        addAll()
+      }),
+    )
+  }
+
+  async reconcile(key: string): Promise<WorkResult> {
+    if (this.#claims.cache.get(key) === undefined) return settled
+    // The controllers of an older build would replace a tied Pod while it runs.
+    if ((this.#deps.featureLevel?.() ?? servingLevel) < servingLevel) return { againAfterMs: featureLevelPollMs }
+    const users = (): readonly Pod[] => this.#pods.cache.byIndex(claimIndex, key)
+    for (const pod of users()) await this.#tie(pod)
+    const storage = this.#storage(key)
+    if (storage !== undefined && isFencedNow(storage, users(), this.#look())) await this.#mark(storage.volume, null)
+    return settled
+  }
+
+  async #tie(pod: Pod): Promise<void> {
+    const step = planTie(pod, this.#look())
+    if (step === undefined) return
+    if (step.kind === 'mark') return this.#mark(step.volume, 'true')
+    const { name = '', namespace } = pod.metadata
+    // Through the status, as kubelets write: webhooks for Pods have no say in it.
+    const client = this.#deps.client.resource(pods)
+    this.#pods.assume(await client.patch(name, namespace, tiePatch(pod, step.value), { subresource: 'status' }))
+  }
+
+  #mark(volume: PersistentVolume, value: string | null): Promise<void> {
+    const deps = { client: this.#deps.client, claims: this.#claims, volumes: this.#volumes }
+    return patchVolume(deps, volume, { metadata: { annotations: { [unfencedAnnotation]: value } } })
+  }
+
+  #look(): FencingView {
+    this.#view ??= {
+      storage: (key) => this.#storage(key),
+      node: (name) => this.#nodes.cache.get(name),
+      lonePublicMachine: lonePublicMachine(this.#nodes.cache.list()),
+    }
+    return this.#view
+  }
+
+  #storage(key: string): Storage | undefined {
+    const claim = this.#claims.cache.get(key)
+    const volume = this.#volumes.cache.get(claim?.spec?.volumeName ?? '')
+    if (claim === undefined || volume === undefined) return undefined
+    return { claim, volume, storageClass: this.#classes.cache.get(classNameOf(claim)) }
+  }
+}
