@@ -379,3 +379,6 @@ export const passphraseHeader = 'x-shoal-passphrase'
 
 /** A field of a request's body, if it is an object. */
 export const fieldOf = (body: unknown, field: string): unknown => (typeof body === 'object' && body !== null ? Reflect.get(body, field) : undefined)
+
+/** In every answer on the control socket. An edge process gives its ports up to a daemon that lacks it. */
+export const edgeHeader = 'shoal-edge'

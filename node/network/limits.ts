@@ -102,7 +102,7 @@ export const ingressCopies = 1_000
 export const ingressCopyBytes = 1_048_576
 /** An answer to a copy, which nobody reads, is waited for so long. */
 export const ingressCopyAnswerMs = 30_000
-/** A port that was taken, or a thread that ended, is tried again so much later. */
+/** A port that was taken is tried again so much later. */
 export const ingressRetryMs = 5_000
 /** Ingresses that are told when this peer cannot serve them; the others stand in the same log line. */
 export const ingressesTold = 10
@@ -128,6 +128,8 @@ export const dnsAliasesMost = 8
 export const dnsUpstreamsFreshMs = 10_000
 /** How long one upstream resolver may take before the next is asked. */
 export const dnsForwardTimeoutMs = 2_000
+/** How often a DNS server that is replaced looks whether its forwarded questions are answered. */
+export const dnsDrainPollMs = 5
 /** Answers that the DNS server keeps encoded until something changes; at one more it forgets them all. */
 export const dnsRememberedAnswers = 4_096
 /** Longer questions are answered anew each time. */

@@ -21,3 +21,7 @@ export const frontends = gauge('shoal_proxy_frontends', 'Addresses and ports tha
 export const balancerAddresses = gauge('shoal_load_balancer_addresses', 'Load balancer addresses that this peer answers for.')
 
 export const dnsAnswers = counter('shoal_dns_answers_total', 'DNS answers by where they came from: cluster, upstream or error.', ['source'])
+
+export const edgeFailures = counter(
+  'shoal_edge_failures_total', 'Times that the process which serves Ingress and DNS ended, hung or did not start.',
+)

@@ -1,6 +1,7 @@
 // The network of one peer, composed: overlay, proxy, DNS, load balancer addresses and Ingress, started in the order in which they depend on each other.
 // It decides nothing itself.
-import { existsSync, readFileSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { required } from '../../protocol/base/assert.ts'
 import type { Clock, Timer } from '../base/clock.ts'
 import type { PortRange } from '../base/cluster-network.ts'
 import type { DoctorReport } from '../base/control.ts'
@@ -13,8 +14,9 @@ import type { Informers } from '../client/informers.ts'
 import { nodes } from '../client/resource-types.ts'
 import { slicesByService } from '../client/slices-by-service.ts'
 import { listeningPorts } from '../platform/kernel/listening-ports.ts'
-import { DnsServer } from './dns/server.ts'
 import { FollowedZone } from './dns/followed-zone.ts'
+import { edgeDirectory } from './edge/files.ts'
+import { edgeProgram, EdgeSupervisor } from './edge/supervisor.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
 import { raise } from './conntrack.ts'
 import type { Entrances } from './entrances.ts'
@@ -53,19 +55,13 @@ export interface NetworkOptions {
   /** As the overlay's. */
   readonly outsideAddress?: () => string
   readonly cniDirectory: string
+  /** In the daemon's data directory. */
   readonly ipamDirectory: string
   readonly clusterCidr: string
   readonly dnsAddress: string
   readonly domain: string
   /** Whether load balancer addresses, Ingresses and Gateways are served here; not by a guest. */
   readonly entrances: boolean
-}
-
-/** Resolvers of this machine, as its resolv.conf names them. */
-function upstreamResolvers(own: string): readonly string[] {
-  if (!existsSync('/etc/resolv.conf')) return []
-  const lines = readFileSync('/etc/resolv.conf', 'utf8').split('\n')
-  return lines.filter((line) => line.startsWith('nameserver')).map((line) => line.split(/\s+/)[1] ?? '').filter((address) => address !== '' && address !== own)
 }
 
 export class Network implements Startable {
@@ -77,7 +73,7 @@ export class Network implements Startable {
   #driver: NftDriver | undefined
   #proxy: Proxy | undefined
   #healthPorts: HealthPorts | undefined
-  #dns: DnsServer | undefined
+  #edge: EdgeSupervisor | undefined
   #entrances: Entrances | undefined
   readonly #endings: (() => void)[] = []
   readonly #proxyWaiters: (() => void)[] = []
@@ -97,14 +93,25 @@ export class Network implements Startable {
 
   /** Whether Pods can be wired and Services be reached. */
   ready(): boolean {
-    return this.#ready
+    return this.#ready && this.#edge?.hasServedDns === true
   }
 
   /** Begins; the rest follows once this machine's Node has its Pod CIDR, which `ready` tells. */
   async start(): Promise<void> {
     // An address that this machine does not have is told at once.
     const [, ipv6] = await Promise.all([outsideInterface(this.#options.outsideAddress?.() ?? this.#options.address), hasIpv6()])
+    await this.#startEdge()
     this.#overlay.start(ipv6 ? ['IPv4', 'IPv6'] : ['IPv4'])
+  }
+
+  /** The process loads while the rules are made. */
+  async #startEdge(): Promise<void> {
+    const { nodeName, domain, dnsAddress, ipamDirectory } = this.#options
+    const directories = { directory: edgeDirectory, dataDirectory: resolve(dirname(ipamDirectory)) }
+    const program = await edgeProgram({ ...directories, nodeName, domain, dnsAddress, dnsPort: 53 })
+    if (this.#stopped) return
+    this.#edge = new EdgeSupervisor(this.#deps, edgeDirectory, program)
+    this.#edge.start()
   }
 
   /** Serves by this interface from now on, and no more by the one before. */
@@ -136,6 +143,8 @@ export class Network implements Startable {
     this.#driver = driver
     const flows = new FlowsDriver(families.map(({ clusterCidr }) => clusterCidr), this.#deps.logger)
     const peerPorts = this.#options.entrances ? new PeerPorts({ ...this.#deps, listeningPorts }, this.#options.nodeName) : undefined
+    // Before the proxy starts, which waits for all first lists: a partial zone must not replace the last daemon's.
+    const zone = new FollowedZone(this.#deps, this.#options.nodeName)
     this.#proxy = new Proxy({ ...this.#deps, driver, flows, peerPorts }, this.#options.nodeName)
     for (const begun of this.#proxyWaiters.splice(0)) begun()
     await this.#proxy.start()
@@ -146,21 +155,28 @@ export class Network implements Startable {
     this.#healthPorts = new HealthPorts(this.#deps, this.#options.nodeName)
     this.#healthPorts.start()
     await ip('addr', 'replace', `${this.#options.dnsAddress}/32`, 'dev', 'lo')
-    const zone = new FollowedZone(this.#deps, this.#options.nodeName, this.#options.domain)
-    this.#endings.push(zone.follow())
-    this.#dns = new DnsServer({ ...this.#deps, view: () => zone.view, version: () => zone.version }, { address: this.#options.dnsAddress, port: 53, upstreams: () => upstreamResolvers(this.#options.dnsAddress) })
-    await this.#dns.start()
-    if (!this.#options.entrances) return
+    const edge = required(this.#edge, 'the supervisor of the edge process')
+    this.#endings.push(
+      zone.follow((news) => edge.tell({ kind: 'zone', news })),
+      edge.tellEach(() => ({ kind: 'zone', news: zone.whole() })),
+    )
+    if (!this.#options.entrances) {
+      // It may have been trusted before.
+      this.#endings.push(edge.tellEach(() => ({ kind: 'ingress', order: { kind: 'unwanted' } })))
+      return
+    }
     const { Entrances } = await import('./entrances.ts')
     if (this.#stopped) return
-    this.#entrances = new Entrances(this.#deps, this.#options.nodeName, outside, families.map(({ family }) => family))
+    this.#entrances = new Entrances({ ...this.#deps, proxy: edge.ingress }, this.#options.nodeName, outside, families.map(({ family }) => family))
     await this.#entrances.start()
   }
 
   /** What keeps Pods from each other, as far as this machine can tell; for `shoal doctor`. It tries the ways to the Nodes that `isExamined` chooses. */
   async examine(isExamined: (node: string) => boolean = () => true): Promise<DoctorReport['findings']> {
     const { nodeName } = this.#options
-    if (!this.#ready) return [{ level: 'broken', text: `the Pod network of ${nodeName} is not up: its daemon's log says why` }]
+    const problem = this.#edge?.problem
+    if (problem !== undefined) return [{ level: 'broken', text: `on ${nodeName}, ${problem}. Its daemon's log says why` }]
+    if (!this.ready()) return [{ level: 'broken', text: `the Pod network of ${nodeName} is not up: its daemon's log says why` }]
     const { informers } = this.#deps
     const ways = waysFrom(nodeName, informers.of(nodes).cache.list(), slicesByService(informers)('default/kubernetes')).filter(({ node }) => isExamined(node))
     const closed = await Promise.all(ways.map(async (way) => (await isTaken(way) ? [] : [way])))
@@ -199,10 +215,11 @@ export class Network implements Startable {
     return this.#policies.admit(uid, addresses)
   }
 
-  /** Stops following changes and gives up load balancer addresses. Rules stay in force: Pods outlive the daemon. */
+  /** Stops following changes and gives up load balancer addresses. Rules stay in force and the edge process serves on: Pods outlive the daemon. */
   async stop(): Promise<void> {
     this.#stopped = true
     this.#retry?.cancel()
+    this.#edge?.stop()
     await this.#overlay.stop()
     await this.#end()
   }
@@ -215,11 +232,9 @@ export class Network implements Startable {
   async #stopServices(): Promise<void> {
     for (const end of this.#endings.splice(0)) end()
     await this.#entrances?.stop()
-    await this.#dns?.stop()
     this.#healthPorts?.stop()
     await this.#proxy?.stop()
     this.#entrances = undefined
-    this.#dns = undefined
     this.#healthPorts = undefined
     this.#proxy = undefined
   }

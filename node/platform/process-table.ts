@@ -48,3 +48,6 @@ export function killProcess(pid: number): void {
     if (!(error instanceof Error && 'code' in error && error.code === 'ESRCH')) throw error
   }
 }
+
+/** How long the main thread of a process has waited for a CPU in all its life; 0 if the kernel does not count that. */
+export const processorWaitMs = (pid: number): number => Number(read(`/proc/${pid}/schedstat`).split(' ')[1] ?? 0) / 1e6

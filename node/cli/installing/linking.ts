@@ -13,20 +13,23 @@ import { expecting, failureCode } from '../../platform/failures.ts'
 import { installedPackages, linkedFolder, type LinkedProgram, linkedProgram, stateOf } from '../../platform/linked-program.ts'
 import { lineBytes, sourceNames } from '../../platform/source-positions.ts'
 
-/** Scripts, by name: the threads of every daemon. */
-const scripts = { daemon: 'node/start.ts', 'peer-thread': 'node/peer/thread/worker.ts', 'log-writer': 'node/store/log/log-writer.ts' } as const
+/** Scripts, by name: the threads of every daemon, and its edge process. */
+const scripts = {
+  daemon: 'node/start.ts', 'peer-thread': 'node/peer/thread/worker.ts', 'log-writer': 'node/store/log/log-writer.ts',
+  edge: 'node/network/edge/entry.ts',
+} as const
 /** Modules, by name. */
 const modules = {
-  start: 'node/start.ts', ingress: 'node/network/ingress/worker.ts', trim: 'node/platform/tuning/trim-worker.ts',
+  start: 'node/start.ts', trim: 'node/platform/tuning/trim-worker.ts',
   passwords: 'node/network/ingress/annotated/password-worker.ts',
 } as const
 
 /** Where processes and threads begin. */
 export const entries: readonly string[] = [...new Set([...Object.values(scripts), ...Object.values(modules)])]
 
-/** Threads, each with the file that a `Worker` is given. */
+/** Threads and processes, each with the file that a `Worker` or `programAt` is given. */
 const threads: readonly (readonly [source: string, file: string])[] = [
-  [scripts['peer-thread'], 'peer-thread.cjs'], [scripts['log-writer'], 'log-writer.cjs'], [modules.ingress, 'ingress.js'], [modules.trim, 'trim.js'],
+  [scripts['peer-thread'], 'peer-thread.cjs'], [scripts['log-writer'], 'log-writer.cjs'], [scripts.edge, 'edge.cjs'], [modules.trim, 'trim.js'],
   [modules.passwords, 'passwords.js'],
 ]
 
@@ -51,11 +54,11 @@ const plainPackage = "function plain(all) { return 'default' in all && Object.ke
 export function placed(text: string, path: string): string {
   const place = `new URL('../../../${path}', import.meta.url)`
   const late = text.replaceAll(/(?<!typeof )import\('[^'.][^']*'\)/g, (load) => `${load}.then(${plainPackage})`)
-  return late.replaceAll(/new Worker\(new URL\('([^']+)', import\.meta\.url\)|import\.meta\.(url|dirname|filename)/g, (_, thread: string | undefined, what: string) => {
+  return late.replaceAll(/(new Worker|programAt)\(new URL\('([^']+)', import\.meta\.url\)|import\.meta\.(url|dirname|filename)/g, (_, starter: string, thread: string | undefined, what: string) => {
     if (thread !== undefined) {
       const [, file] = required(threads.find(([source]) => source === join(dirname(path), thread)), 'an entry for each thread')
       const beside = `'./${file}'`
-      return `new Worker(new URL(${beside}, import.meta.url)`
+      return `${starter}(new URL(${beside}, import.meta.url)`
     }
     if (what === 'url') return `${place}.href`
     return `process.getBuiltinModule('node:url').fileURLToPath(${what === 'filename' ? place : `new URL('.', ${place})`})`

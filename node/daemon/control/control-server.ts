@@ -7,6 +7,7 @@ import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
+import { edgeHeader } from '../../base/control.ts'
 import { ShoalError } from '../../base/errors.ts'
 import type { Startable } from '../../base/lifecycle.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -100,6 +101,7 @@ export class ControlServer implements Startable {
     if (await answers(this.#path)) throw directoryInUse.make({ directory: dirname(this.#path) })
     rmSync(this.#path, { force: true })
     const server = createServer((request, response) => void answerRequest(this.#routes(), request.url ?? '/', { request, response }, this.#logger))
+    server.prependListener('request', (_, response) => void response.setHeader(edgeHeader, '1'))
     // An image takes as long as it takes.
     server.requestTimeout = 0
     this.#server = server

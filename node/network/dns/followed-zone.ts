@@ -1,54 +1,47 @@
-// What the cluster's zone is answered from, out of this peer's copy of the objects, and a count of its changes. Most endpoints are in no
-// answer, since their Service has an address of its own: their changes do not count. It answers no question itself.
+// Follows what the cluster's zone is answered from, in this peer's copy of the objects, and makes news of it for the
+// DNS server. Most endpoints are in no answer, since their Service has an address of its own: they are left out.
 import type { MembershipView } from '../../base/views.ts'
 import { together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
+import { keyOf, splitKey } from '../../client/object-cache.ts'
 import { endpointSlices, namespaces, services } from '../../client/resource-types.ts'
 import { slicesByService } from '../../client/slices-by-service.ts'
+import type { Service } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
-import { endpointsIn, serviceKeys, serviceNameLabel } from '../../objects/services/endpoints.ts'
-import { type Suspension, suspension, trusted } from '../proxy/model.ts'
-import { isHeadless, type ZoneView } from './zone.ts'
+import { addressOfAnnotation, otherNamesAnnotation } from '../../objects/services/dns-names.ts'
+import { endpointsIn, serviceKeys } from '../../objects/services/endpoints.ts'
+import { suspension } from '../proxy/model.ts'
+import type { ZoneEntry, ZoneNews } from './zone-copy.ts'
+import { isHeadless } from './zone.ts'
 
 export interface FollowedZoneDeps {
   readonly informers: Informers
   readonly membership: MembershipView
 }
 
-const byClusterIp = 'cluster-ip'
-const byEndpointAddress = 'endpoint-address'
-
-/** Of endpoints that have a name of their own. */
-const namedAddresses = (slice: EndpointSlice): readonly string[] =>
-  endpointsIn(slice).flatMap((endpoint) => (endpoint.hostname === undefined ? [] : endpoint.addresses))
+/** Metadata is most of a Service's bytes, and little of it is in answers. */
+function forAnswers({ metadata: { name = '', namespace = '', annotations }, spec = {} }: Service): Service {
+  const isRead = (key: string): boolean => key === addressOfAnnotation || key === otherNamesAnnotation
+  const read = Object.entries(annotations ?? {}).filter(([key]) => isRead(key))
+  return { metadata: { name, namespace, annotations: Object.fromEntries(read) }, spec }
+}
 
 export class FollowedZone {
-  readonly view: ZoneView
   readonly #deps: FollowedZoneDeps
+  readonly #self: string
+  readonly #slicesOf: (key: string) => readonly EndpointSlice[]
+  /** Keys of what has changed since the last news. */
+  readonly #changed = { services: new Set<string>(), namespaces: new Set<string>() }
   #version = 0
-  /** Undefined after a change of the members. */
-  #out: Suspension | undefined
 
   /** `self`: name of this node. */
-  constructor(deps: FollowedZoneDeps, self: string, domain: string) {
-    const { informers, membership } = deps
-    const [serviceInformer, namespaceInformer] = [informers.of(services), informers.of(namespaces)]
-    serviceInformer.addIndex(byClusterIp, (service) => service.spec?.clusterIPs ?? [service.spec?.clusterIP ?? ''])
-    informers.of(endpointSlices).addIndex(byEndpointAddress, namedAddresses)
-    const slicesOf = slicesByService(informers)
+  constructor(deps: FollowedZoneDeps, self: string) {
     this.#deps = deps
-    this.view = {
-      domain,
-      service: (namespace, name) => serviceInformer.cache.get(`${namespace}/${name}`),
-      slices: (namespace, name) => slicesOf(`${namespace}/${name}`),
-      hasNamespace: (namespace) => namespaceInformer.cache.get(namespace) !== undefined,
-      serviceByAddress: (address) => serviceInformer.cache.byIndex(byClusterIp, address)[0],
-      namedEndpoint: (address) => this.#namedEndpoint(address),
-      trusted: (endpoints) => {
-        this.#out ??= suspension([...membership.members()], self)
-        return trusted(endpoints, this.#out, self)
-      },
-    }
+    this.#self = self
+    this.#slicesOf = slicesByService(deps.informers)
+    // Asked for now, so that who waits for the first lists waits for these.
+    deps.informers.of(services)
+    deps.informers.of(namespaces)
   }
 
   /** Another number whenever an answer may have changed. */
@@ -56,34 +49,68 @@ export class FollowedZone {
     return this.#version
   }
 
-  /** The view is up to date until the answer is called. */
-  follow(): () => void {
+  /** The whole zone. It is complete only once the informers have synced. */
+  whole(): ZoneNews {
+    const { informers } = this.#deps
+    const ofSlices = informers.of(endpointSlices).cache.list().flatMap(serviceKeys)
+    const keys = new Set([...informers.of(services).cache.keys(), ...ofSlices])
+    return { ...this.#newsOf(keys, informers.of(namespaces).cache.keys()), isWhole: true }
+  }
+
+  /** Calls `tell` once for each burst of changes, until the result is called. */
+  follow(tell?: (news: ZoneNews) => void): () => void {
     const { informers, membership } = this.#deps
-    const changed = (): void => void this.#version++
+    const due = this.#changed
+    let isQueued = false
+    const flush = (): void => {
+      isQueued = false
+      tell?.(this.#newsOf(due.services, due.namespaces))
+      due.services.clear()
+      due.namespaces.clear()
+    }
+    const changed = (kind: Set<string>, keys: readonly string[]): void => {
+      this.#version++
+      for (const key of keys) kind.add(key)
+      if (!isQueued) queueMicrotask(flush)
+      isQueued = true
+    }
     return together(
-      informers.of(services).onChange(changed),
-      informers.of(namespaces).onChange(changed),
+      informers.of(services).onChange(({ object }) => changed(due.services, [keyOf(object)])),
+      informers.of(namespaces).onChange(({ object }) => changed(due.namespaces, [keyOf(object)])),
       informers.of(endpointSlices).onChange(({ object, previous = object }) => {
-        if (this.#isInAnswers(object) || this.#isInAnswers(previous)) changed()
+        const both = [object, previous]
+        if (both.some((slice) => this.#isInAnswers(slice))) changed(due.services, both.flatMap(serviceKeys))
       }),
-      membership.onChange(() => {
-        this.#out = undefined
-        changed()
-      }),
+      membership.onChange(() => changed(due.services, [])),
     )
+  }
+
+  #newsOf(keys: Iterable<string>, names: Iterable<string>): ZoneNews {
+    const { informers, membership } = this.#deps
+    const { cache } = informers.of(namespaces)
+    return {
+      isWhole: false,
+      entries: [...keys].map((key) => this.#entryOf(key)),
+      namespaces: new Map([...names].map((name) => [name, cache.get(name) !== undefined])),
+      suspension: suspension([...membership.members()], this.#self),
+    }
+  }
+
+  #entryOf(key: string): ZoneEntry {
+    const { namespace = '', name } = splitKey(key)
+    const service = this.#deps.informers.of(services).cache.get(key)
+    const slices = this.#slicesOf(key).filter((slice) => this.#isInAnswers(slice))
+    return {
+      namespace,
+      name,
+      service: service === undefined ? undefined : forAnswers(service),
+      slices: slices.map((slice) => ({ ...slice, metadata: {} })),
+    }
   }
 
   #isInAnswers(slice: EndpointSlice): boolean {
     const { cache } = this.#deps.informers.of(services)
-    return serviceKeys(slice).flatMap((key) => cache.get(key) ?? []).some(isHeadless) || namedAddresses(slice).length > 0
-  }
-
-  #namedEndpoint(address: string): ReturnType<ZoneView['namedEndpoint']> {
-    for (const slice of this.#deps.informers.of(endpointSlices).cache.byIndex(byEndpointAddress, address)) {
-      const hostname = endpointsIn(slice).find((endpoint) => endpoint.addresses.includes(address))?.hostname
-      const service = slice.metadata.labels?.[serviceNameLabel]
-      if (hostname !== undefined && service !== undefined) return { hostname, service, namespace: slice.metadata.namespace ?? '' }
-    }
-    return undefined
+    const isOfHeadless = serviceKeys(slice).flatMap((key) => cache.get(key) ?? []).some(isHeadless)
+    return isOfHeadless || endpointsIn(slice).some(({ hostname }) => hostname !== undefined)
   }
 }

@@ -1,14 +1,17 @@
 // The DNS server of one peer: UDP and TCP on the cluster's DNS address, answering the cluster's zone from this peer's copy and
 // handing every other question to the machine's own resolvers. Every peer runs one, so no add-on can die.
 import { createSocket, type RemoteInfo, type Socket as UdpSocket } from 'node:dgram'
+import { once } from 'node:events'
 import { createServer, type Server, type Socket } from 'node:net'
 import packet, { type Answer, type Packet, type Question } from 'dns-packet'
-import type { Clock } from '../../base/clock.ts'
+import { type Clock, delay } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Counter, Metrics } from '../../base/metrics.ts'
 import {
+  dnsDrainPollMs, dnsForwardTimeoutMs,
   dnsAliasesMost, dnsAnswerBytes, dnsPlainUdpAnswerBytes, dnsRememberedAnswers, dnsRememberedQuestionBytes, dnsTcpConnections, dnsTcpIdleMs, dnsTtlSeconds, dnsUdpAnswerBytes,
 } from '../limits.ts'
+import { Listeners } from '../listeners.ts'
 import { dnsAnswers } from '../metrics.ts'
 import { shortened } from './shortened.ts'
 import { DnsUpstreams } from './upstreams.ts'
@@ -21,6 +24,7 @@ export interface DnsDeps {
   readonly clock: Clock
   readonly logger: Logger
   readonly metrics: Metrics
+  readonly listeners?: Listeners
 }
 
 export interface DnsOptions {
@@ -87,25 +91,39 @@ export class DnsServer {
   }
 
   async start(): Promise<void> {
-    // Answers go to addresses as they came: Node would look each one up, a turn of the loop and a tenth of the answer's cost.
-    const udp = createSocket({ type: 'udp4', reuseAddr: true, lookup: (address, _options, callback) => callback(null, address, 4) })
+    const { listeners = new Listeners() } = this.#deps
+    const { address: host, port } = this.#options
+    const udp = await listeners.bind({ host, port }, () => this.#bindUdp())
     this.#udp = udp
     udp.on('message', (message, from) => this.#overUdp(message, from))
     udp.on('error', (error) => this.#deps.logger.warn('the DNS socket failed', { error }))
     const tcp = createServer({ noDelay: true }, (socket) => this.#overTcp(socket))
     this.#tcp = tcp
     tcp.maxConnections = dnsTcpConnections
-    await new Promise<void>((resolve, reject) => {
-      udp.once('error', reject)
-      udp.bind(this.#options.port, this.#options.address, () => {
-        udp.off('error', reject)
-        resolve()
-      })
-    })
-    await new Promise<void>((resolve, reject) => {
-      tcp.once('error', reject)
-      tcp.listen(this.port(), this.#options.address, resolve)
-    })
+    await listeners.listen(tcp, { host, port: this.port() })
+  }
+
+  async #bindUdp(): Promise<UdpSocket> {
+    // Answers go to addresses as they came: Node would look each one up, a turn of the loop and a tenth of the answer's cost.
+    const udp = createSocket({ type: 'udp4', reuseAddr: true, lookup: (address, _options, callback) => callback(null, address, 4) })
+    this.#udp = udp
+    const bound = once(udp, 'listening')
+    udp.bind(this.#options.port, this.#options.address)
+    await bound
+    return udp
+  }
+
+  /** Stops without losing an answer, while another process answers at the same sockets. */
+  async drain(): Promise<void> {
+    const { clock } = this.#deps
+    this.#tcp?.close()
+    // Forwarded questions are answered through the UDP socket, so it is closed at a moment without any.
+    const untilMs = clock.bootMs() + dnsForwardTimeoutMs
+    while (!this.#upstreams.isIdle && clock.bootMs() < untilMs) await delay(clock, dnsDrainPollMs)
+    this.#udp?.close()
+    this.#udp = undefined
+    if (this.#connections.size > 0) await delay(clock, dnsForwardTimeoutMs)
+    await this.stop()
   }
 
   /** The port in use; differs from the wanted one when that was 0. */
@@ -142,7 +160,7 @@ export class DnsServer {
       length.writeUInt16BE(reply.length)
       socket.write(Buffer.concat([length, reply]))
     }
-    // Who does not take the answers is asked for no more questions: they would fill the daemon's memory.
+    // Who does not take the answers is asked for no more questions: they would fill the server's memory.
     const read = (): void => {
       while (!socket.writableNeedDrain && pending.length >= 2 && pending.length >= 2 + pending.readUInt16BE(0)) {
         const message = pending.subarray(2, 2 + pending.readUInt16BE(0))

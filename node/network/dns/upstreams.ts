@@ -28,6 +28,11 @@ export class DnsUpstreams {
     this.#options = options
   }
 
+  /** Whether no question waits for its answer. */
+  get isIdle(): boolean {
+    return this.#underWay === 0
+  }
+
   /** The first answer, or undefined. `isLongFine`: the asker takes more than fits into a packet. */
   async ask(message: Buffer, isLongFine: boolean): Promise<Buffer | undefined> {
     if (this.#underWay >= dnsForwardsInFlight) return undefined

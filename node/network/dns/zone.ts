@@ -67,7 +67,8 @@ function endpointsOfFamily(view: ZoneView, service: Service, family: Family): re
 
 /** Whether the name of the Service stands for its endpoints. */
 export const isHeadless = (service: Service): boolean => service.spec?.clusterIP === 'None'
-const clusterAddresses = ({ spec }: Service): readonly string[] => (spec?.clusterIPs ?? [spec?.clusterIP ?? '']).filter((address) => address !== '')
+/** The cluster IPs of a Service. */
+export const clusterAddresses = ({ spec }: Service): readonly string[] => (spec?.clusterIPs ?? [spec?.clusterIP ?? '']).filter((address) => address !== '')
 
 function serviceRecords(view: ZoneView, service: Service, name: string, type: string, base: string): ZoneAnswer {
   if (service.spec?.type === 'ExternalName') return found([{ type: 'CNAME', name, data: service.spec.externalName ?? '' }])

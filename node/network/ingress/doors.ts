@@ -8,8 +8,10 @@ import type { TLSSocket } from 'node:tls'
 import { messageOf } from '../../base/errors.ts'
 import type { TrustedProxies } from '../../objects/ingress/trusted-proxies.ts'
 import { ingressConnections, ingressProbeAfterMs } from '../limits.ts'
+import type { Listeners } from '../listeners.ts'
 import { readServerName } from './doors/client-hello.ts'
 import { type Connection, connectionAt, isAmong } from './doors/clients.ts'
+import { KeptConnections } from './doors/kept-connections.ts'
 import { createMultiplexed, createPlain, type RequestKeeper } from './doors/http-servers.ts'
 import { peek, readPreface } from './doors/peeking.ts'
 import { readProxyHeader } from './doors/proxy-protocol.ts'
@@ -42,18 +44,6 @@ interface Arrival {
   stream?: StreamRoute | undefined
 }
 
-/** Listens on a port of all addresses; rejects when it is taken. */
-function listen(server: Server, port: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject)
-    // Without an address: of both families, where there are two.
-    server.listen(port, () => {
-      server.removeListener('error', reject)
-      resolve()
-    })
-  })
-}
-
 /** The port that a server listens on; 0 before it does. */
 function portOf(server: Server): number {
   const address = server.address()
@@ -72,12 +62,15 @@ const gone: Connection = { address: 'unknown', isEncrypted: false, port: 0 }
 export class Doors {
   readonly #keeper: DoorKeeper
   readonly #times: IngressTimes
+  readonly #listeners: Listeners
+  readonly #kept: KeptConnections
   readonly #plain: HttpServer
   readonly #multiplexed: Http2Server
   readonly #tls: TlsServers
   readonly #http = this.#createDoor(() => 'http')
   readonly #https = this.#createDoor(() => 'tls')
   readonly #extra = new Map<number, Server>()
+  #usualPorts: IngressPorts = { http: 0, https: 0 }
   #extraKinds: ReadonlyMap<number, DoorKind> = new Map()
   /** By `endsOf`. */
   readonly #arrivals = new Map<string, Arrival>()
@@ -85,24 +78,37 @@ export class Doors {
   #streams: ReadonlyMap<number | undefined, readonly StreamRoute[]> = new Map()
   #proxies: TrustedProxies | undefined
 
-  constructor(keeper: DoorKeeper, times: IngressTimes) {
+  constructor(keeper: DoorKeeper, times: IngressTimes, listeners: Listeners) {
+    this.#listeners = listeners
     this.#keeper = keeper
     this.#times = times
     const requests: RequestKeeper = { asked: (exchange, raw) => keeper.asked(exchange, raw), connectionOf: (socket) => this.#connectionOf(socket) }
     this.#plain = createPlain(requests, times)
     this.#multiplexed = createMultiplexed(requests, times)
+    this.#kept = new KeptConnections(this.#plain, this.#multiplexed)
     this.#tls = new TlsServers({ broken: (...told) => keeper.broken(...told), secured: (...told) => this.#secured(...told) }, times.headersMs)
   }
 
   /** Rejects when a port is taken. */
   async start(ports: IngressPorts): Promise<void> {
-    await listen(this.#http, ports.http)
-    await listen(this.#https, ports.https)
+    this.#usualPorts = ports
+    await this.#listeners.listen(this.#http, { port: ports.http })
+    await this.#listeners.listen(this.#https, { port: ports.https })
+    this.#usualPorts = { http: portOf(this.#http), https: portOf(this.#https) }
   }
 
   /** The ports that it listens on. */
   ports(): IngressPorts {
-    return { http: portOf(this.#http), https: portOf(this.#https) }
+    return this.#usualPorts
+  }
+
+  /** Accepts no more connections, and resolves when the open ones have ended. */
+  async drain(): Promise<void> {
+    for (const door of [this.#http, this.#https, ...this.#extra.values()]) door.close()
+    const sweeping = this.#kept.phaseOut(this.#times)
+    const open = [...this.#arrivals.values()]
+    await Promise.all(open.map(({ socket }) => new Promise((resolve) => socket.once('close', resolve))))
+    clearInterval(sweeping)
   }
 
   async stop(): Promise<void> {
@@ -136,7 +142,7 @@ export class Doors {
   #open(port: number): void {
     const door = this.#createDoor(() => this.#extraKinds.get(port), port)
     this.#extra.set(port, door)
-    listen(door, port).catch((error: unknown) => {
+    this.#listeners.listen(door, { port }).catch((error: unknown) => {
       if (this.#extra.get(port) === door) this.#extra.delete(port)
       this.#keeper.closed(port, messageOf(error))
     })

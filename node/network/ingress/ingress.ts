@@ -1,7 +1,6 @@
 // The Ingress of one peer: follows Ingresses, Gateways, Services, endpoints, Secrets and members in the peer's own copy, and hands
-// each new table and changed endpoints to the proxy's thread. It starts the thread with the first Ingress or Gateway of its class, so that a cluster without
+// each new table and changed endpoints to the proxy. That starts with the first Ingress or Gateway of its class, so that a cluster without
 // one pays nothing. It decides nothing itself: model.ts and gateway-model.ts make the table.
-import { Worker } from 'node:worker_threads'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { Gathering } from '../../base/gathering.ts'
 import type { PortRange } from '../../base/cluster-network.ts'
@@ -25,7 +24,6 @@ import { serviceKeys } from '../../objects/services/endpoints.ts'
 import { isOwnIngress, wantsTheSame } from '../../objects/services/ingress-class.ts'
 import { dnsSubdomain } from '../../objects/names.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
-import { youngRoom } from '../../platform/tuning/young-room.ts'
 import { ingressesTold, ingressRetryMs, selectionListedMs } from '../limits.ts'
 import { movedServices, type ServingInput } from '../proxy/model.ts'
 import { Surroundings } from '../proxy/surroundings.ts'
@@ -35,7 +33,7 @@ import { gatewayParts } from './gateway-model.ts'
 import { routeTable } from './model.ts'
 import type { CertificateOrigin, RouteTable, ServedCertificate } from './routing.ts'
 import type { IngressPorts } from './doors.ts'
-import type { IngressOrder, IngressReport } from './worker.ts'
+import type { IngressOrder, IngressProxy, IngressReport } from './host.ts'
 
 export interface IngressDeps {
   readonly informers: Informers
@@ -45,6 +43,8 @@ export interface IngressDeps {
   readonly events: EventRecorder
   /** No listener may have one of these. */
   readonly nodePorts?: PortRange
+  /** A daemon passes that of its edge process. Without it, one runs in this thread. */
+  readonly proxy?: IngressProxy
 }
 
 /** For watches of whole namespaces. Helm's releases are most of the bytes of all Secrets in many clusters, and hold no certificate. */
@@ -63,11 +63,14 @@ export class Ingress {
   readonly #self: string
   readonly #ports: IngressPorts
   readonly #endings: (() => void)[] = []
-  #worker: Worker | undefined
+  #proxy: IngressProxy | undefined
+  #isSynced = false
+  /** Whether any table so far had something to serve. */
+  #isWanted = false
   #retry: Timer | undefined
   readonly #gathering: Gathering
   readonly #gatewayObjects: GatewayObjects
-  /** The certificates that the thread has; undefined if it is new. */
+  /** The certificates that the proxy has; undefined if it is new. */
   #shown: readonly ServedCertificate[] | undefined
   /** Who has which host; undefined after a change of what claims any. */
   #claims: HostClaims | undefined
@@ -77,10 +80,10 @@ export class Ingress {
   /** Only those that tables ask for are followed. */
   readonly #namedSecrets: Selection<Secret>
   readonly #surroundings: Surroundings
-  /** The Services of the table that the thread has, and how things stood when it was last told of their backends. */
+  /** The Services of the table that the proxy has, and how things stood when it was last told of their backends. */
   #served: { readonly keys: ReadonlySet<string>; readonly serving: ServingInput } | undefined
   #isTableDue = false
-  /** Services whose backends may be others than the thread knows. */
+  /** Services whose backends may be others than the proxy knows. */
   readonly #moved = new Set<string>()
   #isTelling = false
   #stopped = false
@@ -110,11 +113,17 @@ export class Ingress {
   /** Starts to follow changes; the proxy has its index of slices by Service before. */
   async start(): Promise<void> {
     const { informers } = this.#deps
+    this.#proxy = this.#deps.proxy ?? (await import('./host.ts')).proxyInProcess()
+    const connected = (): void => {
+      this.#shown = undefined
+      this.#tableIsDue()
+    }
     const claimsChanged = (): void => this.#claimsChanged()
     const wishChanged = ({ kind, object, previous }: Change<IngressObject>): void => {
       if (kind !== 'updated' || !wantsTheSame(previous, object)) claimsChanged()
     }
     this.#endings.push(
+      this.#proxy.follow((report) => this.#hear(report), connected),
       this.#gathering.cancel,
       this.#surroundings.follow(() => this.#tellSoon()),
       informers.of(services).onChange(({ object }) => {
@@ -126,6 +135,7 @@ export class Ingress {
       this.#gatewayObjects.follow({ changed: claimsChanged }),
     )
     await informers.whenSynced()
+    this.#isSynced = true
     this.#tableIsDue()
   }
 
@@ -134,8 +144,6 @@ export class Ingress {
     this.#retry?.cancel()
     for (const end of this.#endings.splice(0)) end()
     await this.#namedSecrets.stop()
-    await this.#worker?.terminate()
-    this.#worker = undefined
   }
 
   #claimsChanged(): void {
@@ -170,9 +178,11 @@ export class Ingress {
 
   /** False if it names Secrets that are not known yet: hosts would be without their certificates, so it is made again when they are. */
   #tellTable(): boolean {
+    // The proxy may be serving from an earlier daemon's table, which a partial one must not replace.
+    if (this.#served === undefined && !(this.#isSynced && this.#gatewayObjects.hasSynced)) return false
     const table = this.#table()
     const named = [...this.#secrets.keys()].flatMap(watchOf)
-    const listed = this.#namedSecrets.need(named, selectionListedMs[this.#served === undefined ? 'atStart' : 'later'])
+    const listed = this.#namedSecrets.need(named, this.#secretsWaitMs())
     if (listed !== undefined) {
       void listed.then(() => this.#tableIsDue())
       return false
@@ -180,6 +190,11 @@ export class Ingress {
     this.#served = { keys: new Set(this.#services.keys()), serving: this.#surroundings.now() }
     this.#send(table)
     return true
+  }
+
+  #secretsWaitMs(): number {
+    if (this.#served !== undefined) return selectionListedMs.later
+    return this.#proxy?.hasEarlierTable() === true ? Number.POSITIVE_INFINITY : selectionListedMs.atStart
   }
 
   #tellEndpoints(): void {
@@ -193,38 +208,24 @@ export class Ingress {
   }
 
   #tell(order: IngressOrder): void {
-    this.#worker?.postMessage(order)
+    this.#proxy?.tell(order)
   }
 
   #send(table: RouteTable): void {
     const { certificates, ...ways } = table
-    if (this.#worker === undefined) {
-      const isWanted = ways.routes.length > 0 || ways.gateways !== undefined || ways.streams !== undefined || (ways.challenges?.hosts.size ?? 0) > 0
-      if (!isWanted || this.#retry !== undefined) return
-      this.#begin()
-    }
-    this.#tell({ kind: 'table', table: sameJson(certificates, this.#shown) ? ways : table })
+    this.#isWanted ||= ways.routes.length > 0 || ways.gateways !== undefined || ways.streams !== undefined || (ways.challenges?.hosts.size ?? 0) > 0
+    if (!this.#isWanted) return this.#tell({ kind: 'unwanted' })
+    this.#tell({ kind: 'table', table: sameJson(certificates, this.#shown) ? ways : table, ports: this.#ports })
     this.#shown = certificates
   }
 
-  #begin(): void {
-    const { logger } = this.#deps
-    const worker = new Worker(new URL('worker.ts', import.meta.url), { name: 'ingress', workerData: this.#ports, resourceLimits: youngRoom(8) })
-    this.#worker = worker
-    this.#shown = undefined
-    worker.on('message', (report: IngressReport) => {
-      if (report.kind === 'listening') {
-        this.#closed = undefined
-        logger.info('the Ingress proxy listens', { ...this.#ports })
-      } else if (report.kind === 'failed') this.#tellClosed(report.reason)
-      else if (report.kind === 'closed') this.#tellClosedPort(report.port, report.reason)
-      else this.#tellBroken(report.certificate, report.reason)
-    })
-    worker.on('error', (error) => logger.error('the Ingress proxy failed', { error }))
-    worker.on('exit', () => {
-      this.#worker = undefined
-      this.#again()
-    })
+  #hear(report: IngressReport): void {
+    if (report.kind === 'listening') {
+      this.#closed = undefined
+      this.#deps.logger.info('the Ingress proxy listens', { ...this.#ports })
+    } else if (report.kind === 'failed') this.#tellClosed(report.reason)
+    else if (report.kind === 'closed') this.#tellClosedPort(report.port, report.reason)
+    else this.#tellBroken(report.certificate, report.reason)
   }
 
   #again(): void {
@@ -238,6 +239,7 @@ export class Ingress {
   /** Often another server has the ports of a machine that joined. */
   #tellClosed(reason: string): void {
     const { informers, events, logger } = this.#deps
+    this.#again()
     // It is tried again every few seconds, and told once.
     if (this.#closed === reason) return
     this.#closed = reason

@@ -5,6 +5,7 @@ import { Gathering } from '../../base/gathering.ts'
 import { challengeAnswer } from '../../objects/acme/challenges.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { ingressPromptBackends } from '../limits.ts'
+import { Listeners } from '../listeners.ts'
 import { isAddressAllowed } from './annotated/access.ts'
 import { Gate } from './annotated/gate.ts'
 import { httpsRedirect } from './annotated/rewriting.ts'
@@ -40,7 +41,12 @@ export class IngressServer {
   #usualPorts: ReadonlySet<number> = new Set()
 
   /** `broken` is told of a certificate that cannot be shown, `closed` of a port of a Gateway that cannot be had. */
-  constructor(broken: (certificate: CertificateOrigin, reason: string) => void, times = ingressTimes, closed: (port: number, reason: string) => void = () => undefined) {
+  constructor(
+    broken: (certificate: CertificateOrigin, reason: string) => void,
+    times = ingressTimes,
+    closed: (port: number, reason: string) => void = () => undefined,
+    listeners = new Listeners(),
+  ) {
     this.#times = times
     this.#upstreams = new Upstreams(times)
     const inService = (): ReadonlySet<string> => this.#endpoints.inService()
@@ -58,16 +64,18 @@ export class IngressServer {
       ownPorts: () => this.#usualPorts,
       deliver: (exchange, delivery) => this.#relay.deliver(exchange, delivery),
     })
-    this.#datagrams = new Datagrams({ current: (target) => this.#endpoints.current(target), closed })
+    this.#datagrams = new Datagrams({ current: (target) => this.#endpoints.current(target), closed, listeners })
     this.#doors = new Doors({
       asked: (exchange, raw) => this.#answer(exchange, raw),
       streamed: (socket, route, address) => this.#stream(socket, route, address),
       broken, closed,
-    }, times)
+    }, times, listeners)
   }
 
   /** Rejects when a port is taken. */
   async start(ports: IngressPorts): Promise<void> {
+    // Clients arrive at the first port while the second is opened.
+    this.#usualPorts = new Set([ports.http, ports.https])
     await this.#doors.start(ports)
     const { http, https } = this.#doors.ports()
     this.#usualPorts = new Set([http, https])
@@ -76,6 +84,12 @@ export class IngressServer {
   /** The ports that it listens on. */
   ports(): IngressPorts {
     return this.#doors.ports()
+  }
+
+  /** Gives up its ports, and resolves when the open connections have ended. */
+  async drain(): Promise<void> {
+    this.#datagrams.use([])
+    await this.#doors.drain()
   }
 
   async stop(): Promise<void> {
@@ -89,6 +103,7 @@ export class IngressServer {
   use(table: TableNews): void {
     this.#acme = { challenges: table.challenges, secured: table.secured }
     this.#index = indexWays(table)
+    if (table.routes.some(({ policy }) => policy?.realm !== undefined)) this.#gate.preparePasswords()
     this.#doors.use(table)
     this.#datagrams.use(table.gateways?.datagrams ?? [])
     this.#endpoints = new Endpoints(table)

@@ -60,7 +60,7 @@ async function begin(machines: number) {
   const [driver, flows] = [new NotingDriver([], silentLogger), new NotingFlows([], silentLogger)]
   const deps = { informers, membership: cluster, driver, flows, clock, logger: silentLogger, metrics: noMetrics }
   const proxy = new Proxy(deps, cluster.self)
-  const zone = new FollowedZone(deps, cluster.self, 'cluster.local')
+  const zone = new FollowedZone(deps, cluster.self)
   const wanted = new WantedAddresses(deps, 'm0')
   informers.start()
   await proxy.start()

@@ -56,6 +56,11 @@ export class Gate {
     this.#access = { passwords: new Passwords(), servers: new AuthServers(deps.ask, () => deps.ownPorts()), current: (target) => deps.current(target) }
   }
 
+  /** Gets ready to check passwords. */
+  preparePasswords(): void {
+    this.#access.passwords.prepare()
+  }
+
   stop(): Promise<void> {
     return this.#access.passwords.stop()
   }

@@ -1,5 +1,5 @@
 // Basic authentication: whether a request has the password of a user. Hashes are checked in a thread of their own, which starts with the
-// first. Browsers send the password with every request, so one that was right is remembered. Source: RFC 7617.
+// first route that needs it. Browsers send the password with every request, so one that was right is remembered. Source: RFC 7617.
 import { createHmac, randomBytes } from 'node:crypto'
 import { Worker } from 'node:worker_threads'
 import { ingressPasswordBytes, ingressRemembered, ingressWaitingPasswords, ingressWaitingPasswordsOfOne } from '../../limits.ts'
@@ -46,6 +46,11 @@ export class Passwords {
     const verdict = this.#right.get(key) === true ? 'right' : await (this.#checks.get(key) ?? this.#ask(key, question, address))
     if (verdict === 'right') this.#right.set(key, true)
     return verdict
+  }
+
+  /** Starts the thread now. By the first password, an upgrade may have removed its files. */
+  prepare(): void {
+    this.#worker ??= this.#begin()
   }
 
   async stop(): Promise<void> {

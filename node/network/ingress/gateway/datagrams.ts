@@ -3,6 +3,7 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { isIPv6 } from 'node:net'
 import { messageOf } from '../../../base/errors.ts'
+import type { Listeners } from '../../listeners.ts'
 import type { Backend } from '../../proxy/model.ts'
 import { backendKey } from '../endpoints.ts'
 import { shareOf } from '../gateway-rules.ts'
@@ -12,6 +13,7 @@ import { datagramFlows, datagramIdleMs, datagramQueueBytes } from './limits.ts'
 
 /** What the ports need of the proxy. */
 export interface DatagramDeps {
+  readonly listeners: Listeners
   /** The target with its backends of now. */
   readonly current: (target: Target) => Target
   /** A port cannot be had. */
@@ -58,7 +60,8 @@ class DatagramPort {
 
   /** Rejects when the port is taken. */
   async open(): Promise<void> {
-    const socket = await bound(this.route.port)
+    const { port } = this.route
+    const socket = await this.#deps.listeners.bind({ port }, () => bound(port))
     if (this.#isClosed) return void socket.close()
     this.#socket = socket
     socket.on('message', (datagram, client) => this.#pass(socket, datagram, client))

@@ -63,7 +63,7 @@ const flows = new FlowsDriver([clusterCidr], logger)
 const deps = { informers, membership: cluster, driver, flows, clock, logger, metrics: noMetrics, events: { event: () => undefined } }
 informers.start()
 await new Proxy(deps, cluster.self).start()
-new FollowedZone(deps, cluster.self, 'cluster.local').follow()
+new FollowedZone(deps, cluster.self).follow()
 await new Entrances(deps, cluster.self, 'lo', ['IPv4']).start()
 
 async function follow(changes: number): Promise<EndpointCost> {

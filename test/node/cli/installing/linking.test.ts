@@ -27,7 +27,7 @@ describe('cli / installing / linking', () => {
     for (const path of ['node/main.ts', 'node/platform/linked-program.ts', 'node/platform/linked/script.ts', 'node/platform/linked/kept-code.ts', 'node/platform/source-positions.ts', 'node/platform/failures.ts']) cpSync(join(root, path), join(project, path), { preserveTimestamps: true })
     put('package.json', '{"type":"module"}')
     put('node_modules/.package-lock.json', '{}')
-    for (const thread of ['node/peer/thread/worker.ts', 'node/store/log/log-writer.ts', 'node/network/ingress/worker.ts', 'node/network/ingress/annotated/password-worker.ts', 'node/platform/tuning/trim-worker.ts']) put(thread, 'console.log(1)')
+    for (const thread of ['node/peer/thread/worker.ts', 'node/store/log/log-writer.ts', 'node/network/edge/entry.ts', 'node/network/ingress/annotated/password-worker.ts', 'node/platform/tuning/trim-worker.ts']) put(thread, 'console.log(1)')
     put('node/start.ts', "import { fail } from './part/fail.ts'\nconsole.log(import.meta.dirname)\nfail()\n")
     put('node/part/fail.ts', "interface Unused {\n  readonly a: string\n}\n\nexport function fail(): void {\n  const frames = new Error('no').stack?.split('\\n') ?? []\n  console.log(frames[1])\n}\n")
   })

@@ -1,0 +1,107 @@
+// The DNS server's copy of the cluster's zone, kept up to date by the daemon's news. Pure.
+import { keyOf } from '../../client/object-cache.ts'
+import type { Service } from '../../objects/generated/core-v1.ts'
+import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
+import { endpointsIn } from '../../objects/services/endpoints.ts'
+import { type Suspension, trusted } from '../proxy/model.ts'
+import { clusterAddresses, isHeadless, type ZoneView } from './zone.ts'
+
+/** What the zone has under the name of one Service. Slices may exist without it. */
+export interface ZoneEntry {
+  readonly namespace: string
+  readonly name: string
+  readonly service: Service | undefined
+  readonly slices: readonly EndpointSlice[]
+}
+
+/** Changes of the zone. */
+export interface ZoneNews {
+  /** It replaces all that was known. */
+  readonly isWhole: boolean
+  readonly entries: readonly ZoneEntry[]
+  /** Whether each of these exists. */
+  readonly namespaces: ReadonlyMap<string, boolean>
+  readonly suspension: Suspension
+}
+
+function addressesOf({ service, slices }: ZoneEntry): readonly string[] {
+  const own = service === undefined || isHeadless(service) ? [] : clusterAddresses(service)
+  const named = slices.flatMap(endpointsIn).filter(({ hostname }) => hostname !== undefined)
+  return [...own, ...named.flatMap(({ addresses }) => addresses)]
+}
+
+/** See the head of this file. */
+export class ZoneCopy implements ZoneView {
+  readonly domain: string
+  /** Grows with each change. */
+  version = 0
+  readonly #self: string
+  readonly #entries = new Map<string, ZoneEntry>()
+  readonly #byAddress = new Map<string, readonly ZoneEntry[]>()
+  readonly #namespaces = new Set<string>()
+  #suspension: Suspension = { nodes: new Set(), odd: false }
+
+  /** `self`: name of this node. */
+  constructor(self: string, domain: string) {
+    this.#self = self
+    this.domain = domain
+  }
+
+  apply({ isWhole, entries, namespaces, suspension }: ZoneNews): void {
+    this.version++
+    if (isWhole) for (const known of [this.#entries, this.#byAddress, this.#namespaces]) known.clear()
+    this.#suspension = suspension
+    for (const [name, exists] of namespaces) {
+      if (exists) this.#namespaces.add(name)
+      else this.#namespaces.delete(name)
+    }
+    for (const entry of entries) this.#put(entry)
+  }
+
+  service(namespace: string, name: string): Service | undefined {
+    return this.#entries.get(`${namespace}/${name}`)?.service
+  }
+
+  slices(namespace: string, name: string): readonly EndpointSlice[] {
+    return this.#entries.get(`${namespace}/${name}`)?.slices ?? []
+  }
+
+  hasNamespace(namespace: string): boolean {
+    return this.#namespaces.has(namespace)
+  }
+
+  serviceByAddress(address: string): Service | undefined {
+    const services = this.#at(address).flatMap(({ service }) => service ?? [])
+    return services.find((service) => clusterAddresses(service).includes(address))
+  }
+
+  namedEndpoint(address: string): ReturnType<ZoneView['namedEndpoint']> {
+    for (const { namespace, name, slices } of this.#at(address)) {
+      for (const { hostname, addresses } of slices.flatMap(endpointsIn)) {
+        if (hostname !== undefined && addresses.includes(address)) return { hostname, service: name, namespace }
+      }
+    }
+    return undefined
+  }
+
+  trusted<E extends { readonly node: string }>(endpoints: readonly E[]): readonly E[] {
+    return trusted(endpoints, this.#suspension, this.#self)
+  }
+
+  #at(address: string): readonly ZoneEntry[] {
+    return this.#byAddress.get(address) ?? []
+  }
+
+  #put(entry: ZoneEntry): void {
+    const key = keyOf({ metadata: entry })
+    const before = this.#entries.get(key)
+    for (const address of before === undefined ? [] : addressesOf(before)) {
+      const others = this.#at(address).filter((other) => other !== before)
+      if (others.length > 0) this.#byAddress.set(address, others)
+      else this.#byAddress.delete(address)
+    }
+    if (entry.service === undefined && entry.slices.length === 0) this.#entries.delete(key)
+    else this.#entries.set(key, entry)
+    for (const address of addressesOf(entry)) this.#byAddress.set(address, [...this.#at(address), entry])
+  }
+}

@@ -1,0 +1,39 @@
+// Moves clients that keep their connections over to the next proxy. To close an idle connection would race with the
+// client's next request, so the answer to that request says that it is the last one.
+import type { Server } from 'node:http'
+import type { Http2Server, ServerHttp2Session } from 'node:http2'
+import type { IngressTimes } from '../times.ts'
+
+/** Sends GOAWAY after the next requests. Open streams go on (RFC 9113, section 6.8). */
+function closeAfterNextRequest(session: ServerHttp2Session): void {
+  session.once('stream', () => void setImmediate(() => session.close()))
+}
+
+/** See the head of this file. */
+export class KeptConnections {
+  readonly #plain: Server
+  readonly #multiplexed: Http2Server
+  readonly #sessions = new Set<ServerHttp2Session>()
+
+  constructor(plain: Server, multiplexed: Http2Server) {
+    this.#plain = plain
+    this.#multiplexed = multiplexed
+    multiplexed.on('session', (session) => {
+      this.#sessions.add(session)
+      session.once('close', () => this.#sessions.delete(session))
+    })
+  }
+
+  /** Begins. The timer closes connections that stay idle for longer than their clients were promised. */
+  phaseOut({ idleMs, checkEveryMs }: IngressTimes): NodeJS.Timeout {
+    this.#plain.prependListener('request', (_, answer) => {
+      answer.shouldKeepAlive = false
+    })
+    this.#multiplexed.on('session', closeAfterNextRequest)
+    for (const session of this.#sessions) closeAfterNextRequest(session)
+    return setInterval(() => {
+      this.#plain.closeIdleConnections()
+      for (const session of this.#sessions) session.close()
+    }, idleMs + checkEveryMs)
+  }
+}
