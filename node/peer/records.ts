@@ -137,6 +137,7 @@ export function peerRecord(value: Json | undefined): PeerRecord | undefined {
     zone: typeof value['zone'] === 'string' ? value['zone'] : '',
     ...(value['leaving'] === true ? { leaving: true } : {}),
     ...(value['sleeps'] === true ? { sleeps: true } : {}),
+    ...(value['ownsVote'] === true ? { ownsVote: true } : {}),
     ...tunnelFields(value),
   }
 }

@@ -199,7 +199,8 @@ export class Leader {
       const dead = member?.state === 'dead' && answers
       if (member !== undefined && member.state !== 'alive') isAnyoneMissed = true
       const state = peer === self || dead ? 'alive' : (member?.state ?? 'alive')
-      seen.set(peer, { state, sinceMs: member?.sinceMs ?? nowMs, lag })
+      const isUnfit = peer === self ? !this.#healthy : !this.#isFit(peer, nowMs)
+      seen.set(peer, { state, sinceMs: member?.sinceMs ?? nowMs, lag, isUnfit })
     }
     const step = planVoters({ self, configuration, peers: records, seen, maxVoters, nowMs })
     const second = step?.kind === 'configure' && configuration.voters.length === 1 ? step.configuration.voters[1] : undefined

@@ -27,6 +27,8 @@ export interface PeerRecord {
   readonly leaving?: boolean
   /** The machine is of a kind that sleeps, such as a laptop: it votes only if nobody else can. */
   readonly sleeps?: boolean
+  /** It has lent the only vote for a shutdown, and gets it back whenever it can use it. */
+  readonly ownsVote?: boolean
   readonly tunnel?: TunnelPlace
   /** Of a machine in the tunnel, whose `addresses` lead through it: multiaddrs at which it is reached from outside. */
   readonly endpoints?: readonly string[]

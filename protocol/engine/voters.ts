@@ -1,8 +1,9 @@
 // Who should vote: one pure function from what the leader sees to the next single step. Users choose no roles. The number
 // of voters follows the number of peers (1, 1, 3, 3, 5), is spread over zones, and never rests at two: the second peer is
 // a standby that learns. A dead voter is replaced before it is removed, and never is one removed for death alone.
-// Machines that sleep vote last.
+// Machines that sleep vote last. A single vote moves to the peer that sole-voter.ts prefers.
 import { caughtUpEntries, dropLearnerMs, replaceVoterMs } from './limits.ts'
+import { preferredSoleVoter } from './sole-voter.ts'
 import { fewestSafeVoters, wantedVoters } from './voter-count.ts'
 import type { BootMs, PeerId } from '../base/ids.ts'
 import type { Configuration } from '../message/entry.ts'
@@ -15,6 +16,8 @@ export interface Seen {
   readonly sinceMs: BootMs
   /** Entries that it lacks; undefined when it is not being replicated to, or does not keep up. */
   readonly lag: number | undefined
+  /** It should not lead: its machine shuts down, its disk is full, or its main thread is silent. */
+  readonly isUnfit?: boolean
 }
 
 export interface VoterView {
@@ -38,14 +41,28 @@ export function planVoters(given: VoterView): VoterStep | undefined {
   const { configuration } = view
   const target = wantedVoters(view.peers, view.maxVoters)
   const good = configuration.voters.filter((peer) => !isGone(view, peer) && !isLongDead(view, peer, replaceVoterMs))
-  const needed = target - good.length + (couldImprove(view, good, target) ? 1 : 0)
-  const chosen = chooseCandidates(view, good, needed, target)
+  const successor = target === 1 ? successorOfSoleVoter(view, good) : undefined
+  const needed = target - good.length + (successor !== undefined || couldImprove(view, good, target) ? 1 : 0)
+  const chosen = successor === undefined ? chooseCandidates(view, good, needed, target) : [successor]
   const learners = planLearners(view, chosen, good)
   if (!sameMembers(learners, configuration.learners)) return { kind: 'configure', configuration: { ...configuration, learners } }
+  if (successor !== undefined && !canVoteAlone(view, successor)) return undefined
   if (needed > 0 && chosen.length === 0 && stuckAtTwo(view, good)) return removeOne(view, good, 1)
   if (needed > 0 && chosen.length === 0 && canSpareSleeper(view, good)) return removeOne(view, good, fewestSafeVoters)
   if (needed > 0) return promote(view, chosen, good, needed)
   return removeOne(view, good, target)
+}
+
+/** The live peer that should vote in the place of the only voter. */
+function successorOfSoleVoter(view: VoterView, good: readonly PeerId[]): PeerId | undefined {
+  const preferred = preferredSoleVoter(view.peers)
+  if (preferred === undefined || good.length !== 1 || good.includes(preferred)) return undefined
+  return isAllWell(view, good) && view.seen.get(preferred)?.state === 'alive' ? preferred : undefined
+}
+
+function canVoteAlone(view: VoterView, peer: PeerId): boolean {
+  const seen = view.seen.get(peer)
+  return seen?.state === 'alive' && seen.isUnfit !== true
 }
 
 /**
@@ -188,8 +205,15 @@ function removeOne(view: VoterView, good: readonly PeerId[], target: number): Vo
   return { kind: 'configure', configuration: { voters: voters.filter(keep), learners, witnesses: witnesses.filter(keep) } }
 }
 
-/** The voter that is missed least: not well, one that sleeps, from a crowded zone. This leader itself only if it sleeps, and after its equals. */
+/**
+ * The voter that is missed least. Of two, the one that is not preferred. Otherwise one that is not well, that sleeps,
+ * or from a crowded zone; this leader itself only if it sleeps, and after its equals.
+ */
 function surplus(view: VoterView, good: readonly PeerId[]): PeerId | undefined {
+  const preferred = good.length === 2 ? preferredSoleVoter(view.peers) : undefined
+  if (preferred !== undefined && good.includes(preferred) && canVoteAlone(view, preferred)) {
+    return good.find((peer) => peer !== preferred)
+  }
   const sleepers = spareSleepers(view, good)
   const crowd = (peer: PeerId): number => good.filter((other) => zoneOf(view, other) === zoneOf(view, peer)).length
   const rank = (peer: PeerId): number => {

@@ -19,7 +19,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'protocol/ownership': ['protocol/base', 'protocol/message', 'protocol/membership'],
   'protocol/state': ['protocol/base', 'protocol/message'],
   // Joins the machines into one, so that daemon and simulator drive the same thing. A leader refuses what no state would apply.
-  'protocol/engine': ['protocol/base', 'protocol/message', 'protocol/membership', 'protocol/consensus', 'protocol/ownership', 'protocol/state'],
+  'protocol/engine': ['protocol/base', 'protocol/message', 'protocol/membership', 'protocol/consensus', 'protocol/ownership', 'protocol/state', 'protocol/paths'],
   'protocol/paths': ['protocol/base', 'protocol/message'],
   'protocol/time': ['protocol/base', 'protocol/message', 'protocol/state'],
   // What the command is told of the tunnel has the kinds of its paths.

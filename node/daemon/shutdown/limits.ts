@@ -20,4 +20,4 @@ export const lastRequestsMs = 1_000
 export const shutdownLookMs = 100
 
 /** How soon a vote that was lent for a shutdown is asked back again. */
-export const voteBackRetryMs = 5_000
+export const voteBackRetryMs = 1_000

@@ -1,5 +1,6 @@
 // The shutdown of a running full peer or guest: what it sees of the cluster, and what it gives up.
 import { join } from 'node:path'
+import { onlyPublicPeer } from '../../../protocol/engine/sole-voter.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import { createClient } from '../../client/client.ts'
@@ -36,6 +37,8 @@ export function shutdownOf({ store, peer, clock, logger, informers, transport, k
     const alive = peer.members.members().filter(({ state }) => state === 'alive').map(({ peerId }) => peerId)
     return peer.peers().some((other) => other.role === 'peer' && other.peer !== self && alive.includes(other.peer) && !down.includes(other.name))
   }
+  const keepsVote = (): boolean => peer.voters().length === 1 && onlyPublicPeer(peer.peers()) === self
+  const handsLeadOver = (): boolean => peer.status()?.leader === self && !keepsVote()
   const vote = new LentVote({
     store, clock, logger, self, name, file: join(dataDirectory, 'vote-lent'),
     commit: peer.commit.bind(peer), voters: () => peer.voters(),
@@ -46,7 +49,7 @@ export function shutdownOf({ store, peer, clock, logger, informers, transport, k
     nodes: () => allNodes.list(),
     slices: () => informers.of(endpointSlices).cache.list(),
     hasQuorum: () => peer.status()?.quorum === true,
-    hasRoles: () => (peer.status()?.leader === self || peer.works.reports().length > 0) && hasSuccessor(),
+    hasRoles: () => (handsLeadOver() || peer.works.reports().length > 0) && hasSuccessor(),
     changed: async () => {
       kubelet().reportNode()
       peer.agreed.standAside('shutdown', shutdown.isUnderWay)

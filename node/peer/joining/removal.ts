@@ -23,15 +23,22 @@ export interface RemovalDeps extends ManageDeps {
 }
 
 /** Whether others are to vote in the place of a peer; what else is written into its record meanwhile stays. Throws SHOAL_NO_AGREEMENT. */
-export async function noteLeaving(deps: RemovalDeps, peer: PeerId, leaving: boolean): Promise<void> {
+export function noteLeaving(deps: RemovalDeps, peer: PeerId, leaving: boolean): Promise<void> {
+  return noteVoting(deps, peer, { leaving })
+}
+
+/** Writes these fields into a peer's record, and keeps all others. Throws SHOAL_NO_AGREEMENT. */
+export async function noteVoting(
+  deps: RemovalDeps, peer: PeerId, fields: Pick<PeerRecord, 'leaving' | 'ownsVote'>,
+): Promise<void> {
   const { store, commit, isPartial = false } = deps
   const key = peerKeyOf(peer)
   const stored = parseObject(store.get(key)?.value)
   if (stored === undefined) return
   const conditions: readonly Condition[] = [{ kind: 'present', key, live: false }, ...(isPartial ? [] : [unchanged(store, key)])]
-  const result = await commit({ conditions, writes: [putJson(key, { ...stored, leaving })] }, manageTimeoutMs)
+  const result = await commit({ conditions, writes: [putJson(key, { ...stored, ...fields })] }, manageTimeoutMs)
   const isOutdated = result.kind === 'refused' && result.condition === 1
-  if (isOutdated) await noteLeaving(deps, peer, leaving)
+  if (isOutdated) await noteVoting(deps, peer, fields)
 }
 
 /** Whether nobody else would hold the state: a witness has none. */

@@ -37,7 +37,7 @@ export class OwnIdentity {
 
   /** Keeps the others' addresses, for a start without state. */
   remember(peers: readonly PeerRecord[]): void {
-    this.note({ peers: peers.map(({ zone: _zone, leaving: _leaving, sleeps: _sleeps, ...known }) => known) })
+    this.note({ peers: peers.map(({ zone: _zone, leaving: _leaving, sleeps: _sleeps, ownsVote: _ownsVote, ...known }) => known) })
   }
 
   /** What the level demands of others it also demands while this peer has lost its state. */

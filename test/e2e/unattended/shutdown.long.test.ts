@@ -30,7 +30,7 @@ describe('e2e / unattended / shutdown of small clusters', function () {
   let cluster: TestCluster
   afterEach(() => cluster?.purge())
 
-  it('of two machines the other votes in its place, in both directions', async () => {
+  it('of two machines the other votes in its place, and gives the vote back', async () => {
     cluster = await TestCluster.upIn(freshHome(), '--peers', '2')
     for (const round of ['first', 'second']) {
       const { leader } = await cluster.local.status()
@@ -39,8 +39,8 @@ describe('e2e / unattended / shutdown of small clusters', function () {
       await cluster.local.killMachine(leader)
       equal((await cluster.kubectlOn(other, ['create', 'configmap', round])).stderr, '')
       await cluster.local.startMachine(leader)
-      await eventually('it to stand by again', async () => {
-        const back = (await cluster.local.status(other)).peers.find(({ name }) => name === leader)
+      await eventually('it to vote alone again', async () => {
+        const back = (await cluster.local.status(other)).peers.find(({ name }) => name === other)
         return back?.role === 'learner' && back.state === 'alive' && back.trouble === undefined
       }, patienceMs)
     }
