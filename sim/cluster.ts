@@ -270,7 +270,7 @@ export class Cluster {
     const running = this.running()
     if (running.length === 0) return again()
     const host = this.world.random.pick(running)
-    host.write(joinTransaction(peer, 'peer', this.#level), (answer) => {
+    host.write(joinTransaction(peer, 'peer', this.#level, this.options), (answer) => {
       if (answer.kind === 'maybe' || !host.running) return again()
       this.#joined.add(peer.index)
       peer.disk.installState(host.state())
@@ -295,7 +295,7 @@ export class Cluster {
   #join(peer: SimPeer): boolean {
     const host = this.peer(peer.index === 0 ? 0 : this.world.random.integer(peer.index))
     const isWitness = this.options.hasWitness === true && peer.index === this.options.peers - 1
-    if (!this.#agree(host, joinTransaction(peer, isWitness ? 'witness' : 'peer', this.#level))) return false
+    if (!this.#agree(host, joinTransaction(peer, isWitness ? 'witness' : 'peer', this.#level, this.options))) return false
     if (peer.index === 0) return true
     assert(!peer.running, 'a newcomer does not run yet')
     this.#joined.add(peer.index)
@@ -378,9 +378,10 @@ function guestRecord({ id, index }: SimGuest): PeerRecord {
   return { peer: id, name: `node-${id}`, role: 'guest', addresses: [`/ip4/10.0.0.${index + 1}/tcp/7447`], zone: '' }
 }
 
-function joinTransaction(peer: SimPeer, role: PeerRole, level: number): Transaction {
+function joinTransaction(peer: SimPeer, role: PeerRole, level: number, { publicPeer }: RunOptions): Transaction {
   const key = peerPrefix + peer.id
-  const record = { peer: peer.id, name: `node-${peer.index}`, role, addresses: [`/ip4/10.0.0.${peer.index + 1}/tcp/7447`], zone: '' }
+  const network = peer.index === publicPeer ? '203.0.113' : '10.0.0'
+  const record = { peer: peer.id, name: `node-${peer.index}`, role, addresses: [`/ip4/${network}.${peer.index + 1}/tcp/7447`], zone: '' }
   const writes: Write[] = [{ kind: 'put', key, value: encodeJson(record), terminating: false }]
   if (peer.index === 0) writes.push({ kind: 'put', key: featureLevelKey, value: encodeJson(level), terminating: false })
   return { conditions: [{ kind: 'absent', key }], writes }

@@ -116,6 +116,8 @@ export interface RunOptions {
   readonly liar?: 'witness' | 'guest'
   /** The last of `peers` is a witness. It may not write, so this is for runs that choose through whom they do. */
   readonly hasWitness?: boolean
+  /** The index of the peer that has a public address. Of two peers it must be the voter in the end. */
+  readonly publicPeer?: number
   /** Guests beside the peers. Every second one is gone for good when the faults end. */
   readonly guests?: GuestOptions
   /** The cluster has the feature level of large ones, and is large with more machines than these. Without it the level is a lower one. */

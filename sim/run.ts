@@ -161,7 +161,20 @@ function phases(cluster: Cluster, workload: Workload, told: WatchChecker, copies
   workload.check()
   const recoveredMs = Math.round((world.nowUs - calmUs) / 1000)
   if (cluster.times !== undefined) timeComesRight(cluster, cluster.times)
+  if (options.publicPeer !== undefined) publicPeerVotes(cluster, cluster.peer(options.publicPeer))
   return recoveredMs
+}
+
+/** Of two peers the public one comes to vote alone, wherever the faults have left the vote. */
+function publicPeerVotes(cluster: Cluster, server: SimPeer): void {
+  const { world } = cluster
+  const voters = (): string => server.engine.status().configuration.voters.join()
+  // A third peer may still be joining.
+  const isOneOfTwo = (): boolean => cluster.joined().length === 2 && cluster.joined().includes(server)
+  const holds = (): boolean => !isOneOfTwo() || voters() === server.id
+  const untilUs = world.nowUs + recoveryBudgetUs
+  while (!holds() && world.nowUs < untilUs) world.run(world.nowUs + lookUs)
+  demand(holds(), 'the public peer votes', () => `the voters are ${voters()}`)
 }
 
 /**

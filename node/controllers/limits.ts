@@ -54,6 +54,9 @@ export const brakeHoldMs = 60_000
 /** Silence of a kubelet that is no known member before its node counts as gone. */
 export const heartbeatLimitMs = 40_000
 
+/** How long after its Node is Ready again a retained Pod is preferred to its replacement. Then both rank as usual. */
+export const retainedAfterReturnMs = 60_000
+
 /** A machine that runs without its daemon keeps its Pods for this long: a crash, a second one and an update take less. */
 export const daemonReturnMs = 60_000
 

@@ -30,6 +30,13 @@ describe('sim / seeds', function () {
   it('seeds of large clusters keep every promise', () => {
     for (let seed = firstLargeSeed; seed < firstLargeSeed + 24; seed += 4) holds(drawnOptions(seed, undefined, faultyMs))
   })
+  it('the vote of two peers reaches the public one, whatever interrupts its way', () => {
+    for (let seed = 1; seed <= 40; seed++) {
+      const drawn = drawnOptions(seed, 2, 4_000)
+      const faults = { ...drawn.faults, ambushUs: 700_000, partitionUs: 1_500_000 }
+      holds({ ...drawn, faults, publicPeer: 1, core: false })
+    }
+  })
   it('a seed replays to the last byte, with and without recording', () => {
     for (const seed of [5, 77]) {
       const results = [false, false, true].map((recording) => runOnce(drawnOptions(seed, undefined, 10_000), createEngine, recording))

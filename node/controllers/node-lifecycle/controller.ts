@@ -1,6 +1,6 @@
 // Follows who is alive and writes it down: Ready becomes Unknown on a node that is gone, taints follow, Pods on it count as
 // not ready and are evicted by their tolerations; what must be unique only when the leader says that the node's lease is over.
-// Pods that are tied to the node wait for it.
+// Pods that are tied to the node wait for it, and those that may still be serving are retained (retention.ts).
 // It never acts on suspicion, and holds evictions back when many die at once.
 // When a node is back, its kubelet reports Ready again and the taints go; Pods are not moved back.
 import type { MembershipView, MemberView, TakeoverView } from '../../base/views.ts'
@@ -21,6 +21,8 @@ import { heartbeatLimitMs, outageLookMs, takeoverPollMs } from '../limits.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
 import { Outages } from './outages.ts'
 import { brakeUntilMs, evictionOf, healthOf, mayForget, memberOf, type NodeHealth, planTaints, reachable, taintsAgainst, taintsAgainstTied, toldConditions, unknownConditions } from './plan.ts'
+import { Retainer } from './retainer.ts'
+import { type Absence, deletingTaints } from './retention.ts'
 import { TaintTimes } from './taint-times.ts'
 
 const leaseNamespace = 'kube-node-lease'
@@ -44,6 +46,7 @@ class NodeLifecycleController implements Controller {
   readonly #leases
   readonly #events
   readonly #evictions
+  readonly #retainer: Retainer
   readonly #taintTimes: TaintTimes
   readonly #outages: Outages
   /** When a lease's renewal was first seen here; leases count only for nodes that are no members. */
@@ -61,6 +64,7 @@ class NodeLifecycleController implements Controller {
     this.#pods.addIndex(nodeIndex, (pod) => (pod.spec?.nodeName === undefined ? [] : [pod.spec.nodeName]))
     this.#events = deps.events('node-controller')
     this.#evictions = deps.events('taint-eviction-controller')
+    this.#retainer = new Retainer(deps)
     this.#taintTimes = new TaintTimes(deps.clock)
     this.#outages = new Outages(deps)
   }
@@ -108,7 +112,8 @@ class NodeLifecycleController implements Controller {
     const [marked, isOutage] = await Promise.all([this.#markWithUniquePods(node, health), member !== undefined && this.#outages.isOutage(member, node)])
     const runsOn = isOutage || (health === 'gone' && await this.#tellTiedPods(node, member))
     const evictInMs = await this.#treatPods(this.#taintTimes.dated(marked), health, isOutage)
-    const waits = [byLease?.againInMs, evictInMs, runsOn ? outageLookMs : undefined].filter((one) => one !== undefined)
+    const releaseInMs = await this.#retainer.release(marked, this.#podsOn(node))
+    const waits = [byLease?.againInMs, evictInMs, releaseInMs, runsOn ? outageLookMs : undefined].filter((one) => one !== undefined)
     return waits.length === 0 ? settled : { againAfterMs: Math.min(...waits) }
   }
 
@@ -188,20 +193,28 @@ class NodeLifecycleController implements Controller {
     const bootMs = this.#deps.clock.bootMs()
     const brakeMs = brakeUntilMs(this.#membership.members(), bootMs)
     const isHeld = brakeMs !== undefined && brakeMs > bootMs
+    const absence = this.#retainer.absenceOf(node, this.#memberOf(node.metadata.name ?? ''), all)
     // Endpoints first: a Pod that cannot answer must leave every Service before anything else is done about it.
-    if (health === 'gone') await Promise.all(others.map((pod) => this.#tell(pod, { isGone: true, leaves: !isHeld && this.#isDue(pod, node) })))
+    if (health === 'gone') await Promise.all(others.map((pod) => this.#tell(pod, { isGone: true, leaves: !isHeld && this.#isDue(pod, node, absence) })))
     if (isHeld) return brakeMs - bootMs
     // A peer that is back keeps what the brake has left on it, though its kubelet has not reported yet.
     const taints = health === 'gone' ? node.spec?.taints : reachable(node)
     const leaving = health === 'gone' ? others : all
-    const waits = await Promise.all([...leaving.map((pod) => this.#leave(pod, taintsAgainst(pod, node, taints), health)), ...(health === 'gone' ? [this.#replace(unique, node)] : [])])
+    const waits = await Promise.all([...leaving.map((pod) => this.#leave(pod, this.#deletingTaints(pod, node, taints, absence), health)), ...(health === 'gone' ? [this.#replace(unique, node)] : [])])
+    if (absence !== undefined) waits.push(...await this.#retainer.retain(node, others, absence))
     const due = waits.filter((one) => one !== undefined)
     return due.length === 0 ? undefined : Math.min(...due)
   }
 
-  #isDue(pod: Pod, node: Node): boolean {
+  #deletingTaints(pod: Pod, node: Node, taints: readonly Taint[] | undefined, absence?: Absence): readonly Taint[] {
+    const against = taintsAgainst(pod, node, taints) ?? []
+    if (absence === undefined) return against
+    return deletingTaints(pod, against, absence, this.#deps.defaultTolerationSeconds ?? 0)
+  }
+
+  #isDue(pod: Pod, node: Node, absence?: Absence): boolean {
     const nowMs = this.#deps.clock.wallMs()
-    const eviction = pod.metadata.deletionTimestamp === undefined ? evictionOf(pod, taintsAgainst(pod, node, node.spec?.taints), nowMs) : undefined
+    const eviction = pod.metadata.deletionTimestamp === undefined ? evictionOf(pod, this.#deletingTaints(pod, node, node.spec?.taints, absence), nowMs) : undefined
     return eviction?.kind === 'at' && eviction.atMs <= nowMs
   }
 

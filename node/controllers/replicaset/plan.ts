@@ -9,6 +9,7 @@ import { isPodActive, isPodAvailable, isPodReady, isPodTerminal, readySinceMs } 
 import { nameSuffix } from '../../objects/pods/fnv.ts'
 import { podBurst, progressWait } from '../limits.ts'
 import { podsToDelete } from './ranking.ts'
+import { countsAsReplica, needlessRetained } from './retained.ts'
 
 export interface ReplicaSetView {
   readonly replicaSet: ReplicaSet
@@ -28,7 +29,9 @@ export type ReplicaSetStep =
 export function planReplicas(view: ReplicaSetView, isTaken: (name: string) => boolean): ReplicaSetStep {
   const { replicaSet, pods } = view
   if (replicaSet.metadata.deletionTimestamp !== undefined) return { kind: 'none' }
-  const active = pods.filter(isPodActive)
+  const needless = needlessRetained(replicaSet, pods, view.nowMs)
+  if (needless.length > 0) return { kind: 'delete', pods: needless.slice(0, podBurst) }
+  const active = pods.filter(countsAsReplica)
   const missing = (replicaSet.spec?.replicas ?? 1) - active.length
   if (missing > 0) return { kind: 'create', names: namesFor(view, Math.min(missing, podBurst), isTaken) }
   if (missing < 0) return { kind: 'delete', pods: podsToDelete(active, Math.min(-missing, podBurst), view.relatedPerNode, view.nowMs) }
@@ -53,7 +56,7 @@ function namesFor(view: ReplicaSetView, count: number, isTaken: (name: string) =
 /** The status as it should be; `failure` is why Pods could not be created or deleted just now. */
 export function planStatus(view: ReplicaSetView, failure: { readonly reason: string; readonly message: string } | undefined, now: string): ReplicaSetStatus {
   const { replicaSet, nowMs } = view
-  const active = view.pods.filter(isPodActive)
+  const active = view.pods.filter(countsAsReplica)
   const templateLabels = replicaSet.spec?.template?.metadata?.labels ?? {}
   const conditions = withFailure(replicaSet.status?.conditions ?? [], failure, now)
   return {

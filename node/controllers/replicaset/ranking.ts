@@ -2,6 +2,7 @@
 // Source: Kubernetes concepts, ReplicaSet, "Scaling a ReplicaSet"; annotation controller.kubernetes.io/pod-deletion-cost.
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodReady, readySinceMs } from '../../objects/pods/lifecycle.ts'
+import { isRetained } from '../../objects/pods/retention.ts'
 
 const phaseRank: { readonly [phase: string]: number } = { Pending: 0, Unknown: 1, Running: 2 }
 
@@ -17,6 +18,8 @@ function compare(a: Pod, b: Pod, perNode: ReadonlyMap<string, number>, nowMs: nu
     (phaseRank[a.status?.phase ?? 'Pending'] ?? 1) - (phaseRank[b.status?.phase ?? 'Pending'] ?? 1),
     Number(isPodReady(a)) - Number(isPodReady(b)),
     deletionCost(a) - deletionCost(b),
+    // It has served all along, and may have open connections.
+    Number(isRetained(a)) - Number(isRetained(b)),
     related(b, perNode) - related(a, perNode),
     ageBucket(readySinceMs(a), nowMs) - ageBucket(readySinceMs(b), nowMs),
     restarts(b) - restarts(a),
