@@ -22,7 +22,20 @@ export const schemeOf = ({ scheme, isEncrypted }: ClientFacts): string => scheme
 const usualPorts = { http: 80, https: 443 }
 
 const ofOneHop: ReadonlySet<string> = new Set(['connection', 'keep-alive', 'proxy-connection', 'proxy-authenticate', 'proxy-authorization', 'te', 'transfer-encoding', 'upgrade', 'expect', 'http2-settings'])
-const ofProxies: ReadonlySet<string> = new Set(['forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-port', 'x-forwarded-proto', 'x-real-ip'])
+/** What backends take for the word of their proxy. CGI turns `Proxy` into the variable HTTP_PROXY (CVE-2016-5385). */
+const ofProxies: ReadonlySet<string> = new Set([
+  'forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-port', 'x-forwarded-proto', 'x-real-ip',
+  'x-forwarded-scheme', 'x-scheme', 'x-original-forwarded-for', 'x-original-forwarded-host', 'proxy',
+])
+
+/** A name in lower case as CGI, PHP and WSGI read it: `X_Real_IP` and `X.Real.IP` are the same to them as `X-Real-IP`. */
+const asBackendsRead = (lower: string): string => lower.replaceAll(/[^a-z\d-]/g, '-')
+
+/** Whether a client's header would pass for one that only the proxy may write. */
+function posesAsProxy(lower: string): boolean {
+  const read = asBackendsRead(lower)
+  return ofProxies.has(read) || (read !== lower && (ofOneHop.has(read) || ofFraming.has(read)))
+}
 
 /** Names and values that come in turn, two by two. */
 export function pairsOf(raw: readonly string[]): readonly [name: string, value: string][] {
@@ -65,18 +78,18 @@ export function namesTwoHosts(raw: readonly string[]): boolean {
 }
 
 /** Headers of a message for its next hop, names and values in turn, as they came, without those that are dropped. */
-function kept(raw: readonly string[], dropped: ReadonlySet<string>): string[] {
+function kept(raw: readonly string[], isDropped: (lower: string) => boolean): string[] {
   const hop = declared(raw)
   const left: string[] = []
   for (let at = 0; at + 1 < raw.length; at += 2) {
     const [name = '', value = ''] = [raw[at], raw[at + 1]]
     const lower = name.toLowerCase()
-    if (!hop.has(lower) && !dropped.has(lower) && !name.startsWith(':')) left.push(name, value)
+    if (!hop.has(lower) && !isDropped(lower) && !name.startsWith(':')) left.push(name, value)
   }
   return left
 }
 
-const nothing: ReadonlySet<string> = new Set()
+const nothing = (): boolean => false
 
 /** What a route changes in the headers of a message. */
 export interface HeaderEdits {
@@ -90,8 +103,8 @@ export function edited(raw: readonly string[], edits: readonly HeaderEdits[]): s
   let headers: readonly (readonly [name: string, value: string])[] = pairsOf(raw)
   for (const { set, add, remove } of edits) {
     const isOpen = ([name]: readonly [string, string]): boolean => !ofOneHop.has(name.toLowerCase()) && name.toLowerCase() !== 'content-length'
-    const gone = new Set([...set.map(([name]) => name), ...remove].map((name) => name.toLowerCase()))
-    headers = [...headers.filter((one) => !gone.has(one[0].toLowerCase()) || !isOpen(one)), ...[...set, ...add].filter(isOpen)]
+    const gone = new Set([...set.map(([name]) => name), ...remove].map((name) => asBackendsRead(name.toLowerCase())))
+    headers = [...headers.filter((one) => !gone.has(asBackendsRead(one[0].toLowerCase())) || !isOpen(one)), ...[...set, ...add].filter(isOpen)]
   }
   return headers.flat()
 }
@@ -102,9 +115,12 @@ export const without = (raw: readonly string[], isDropped: (name: string) => boo
 /** Headers of a message for its next hop, names and values in turn, as they came. */
 export const endToEnd = (raw: readonly string[]): string[] => kept(raw, nothing)
 
+/** The same for a client's headers or trailers, without those by which it could pose as the proxy. */
+export const fromClient = (raw: readonly string[]): string[] => kept(raw, posesAsProxy)
+
 /** The headers that reach the backend whatever protocol it speaks. */
 function forBackend(raw: readonly string[], client: ClientFacts, edits: readonly HeaderEdits[] | undefined): string[] {
-  const headers = kept(raw, ofProxies)
+  const headers = fromClient(raw)
   headers.push(
     'X-Forwarded-For', client.address, 'X-Real-IP', client.address, 'X-Forwarded-Proto', schemeOf(client),
     'X-Forwarded-Host', client.host, 'X-Forwarded-Port', String(client.scheme === undefined ? client.port : usualPorts[client.scheme]),

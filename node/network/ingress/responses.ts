@@ -1,8 +1,10 @@
 // Reads one response of HTTP/1.1 from the bytes of a connection, as they come. Pure, and strict: whatever two readers could frame in two
 // ways is malformed, since the next bytes of the connection would be another client's answer. Source: RFC 9112, sections 4 to 7 and 9.3.
+// Lines of the head may end with LF alone (section 2.2), but such a response is the last of its connection.
 import { ingressHeaderBytes } from '../limits.ts'
 import type { Fields } from './exchange.ts'
 import { valuesOf } from './forwarding.ts'
+import { bareLineFeed } from './line-ends.ts'
 
 /** The head of a final response. */
 export interface ResponseHead {
@@ -65,6 +67,7 @@ export class ResponseReader {
   readonly #sink: ResponseSink
   readonly #isForHead: boolean
   #state: State = 'head'
+  #hadBareLineFeed = false
   /** Bytes that the body or its chunk still has. */
   #left = 0
   /** The beginning of a line or a head whose end has not come. */
@@ -95,7 +98,8 @@ export class ResponseReader {
   #step(bytes: Buffer, at: number): number {
     const state = this.#state
     if (state === 'counted' || state === 'chunk' || state === 'rest') return this.#readBody(bytes, at)
-    const ending = state === 'head' || state === 'trailers' ? blankLine : lineEnd
+    if (state === 'head') return this.#findHead(bytes, at)
+    const ending = state === 'trailers' ? blankLine : lineEnd
     const end = bytes.indexOf(ending, at)
     if ((end < 0 ? bytes.length : end) - at > ingressHeaderBytes) return this.#enter('malformed', at)
     if (end < 0) return this.#keep(bytes.subarray(at), bytes.length)
@@ -103,10 +107,24 @@ export class ResponseReader {
     if (state === 'chunkEnd') return this.#enter(end === at ? 'chunkSize' : 'malformed', next)
     if (state === 'chunkSize') return this.#readChunkSize(bytes.toString('latin1', at, end), end)
     const text = bytes.toString('latin1', at, end + lineEnd.length)
-    if (state === 'head') return this.#readHead(text, bytes, next)
     if (!wellFormedTrailers.test(text)) return this.#enter('malformed', next)
     this.trailers = fieldsIn(text)
     return this.#enter('whole', next)
+  }
+
+  #findHead(bytes: Buffer, at: number): number {
+    const strictEnd = bytes.indexOf(blankLine, at)
+    const latestEnd = Math.min(strictEnd < 0 ? bytes.length : strictEnd, at + ingressHeaderBytes)
+    const text = bytes.toString('latin1', at, latestEnd + blankLine.length)
+    const ending = /\n\r?\n/.exec(text)
+    if (ending === null) {
+      const isTooLong = bytes.length - at > ingressHeaderBytes
+      return isTooLong ? this.#enter('malformed', at) : this.#keep(bytes.subarray(at), bytes.length)
+    }
+    const head = text.slice(0, ending.index + ending[0].length)
+    this.#hadBareLineFeed ||= bareLineFeed.test(head)
+    const strict = this.#hadBareLineFeed ? head.replaceAll(/\r?\n/g, '\r\n') : head
+    return this.#readHead(strict.slice(0, -lineEnd.length), bytes, at + head.length)
   }
 
   #enter(state: State, next: number): number {
@@ -117,8 +135,8 @@ export class ResponseReader {
   /** What can never become a head is not waited for: its backend may wait too. */
   #keep(begun: Buffer, next: number): number {
     const text = begun.toString('latin1')
-    const isNoHead = this.#state === 'head' && !'HTTP/1.'.startsWith(text.slice(0, minorAt))
-    if (isNoHead || /(?<!\r)\n/.test(text)) return this.#enter('malformed', next)
+    const isHopeless = this.#state === 'head' ? !'HTTP/1.'.startsWith(text.slice(0, minorAt)) : bareLineFeed.test(text)
+    if (isHopeless) return this.#enter('malformed', next)
     this.#begun = Buffer.from(begun)
     return next
   }
@@ -139,7 +157,7 @@ export class ResponseReader {
     this.#state = whole !== undefined ? 'whole' : isChunked ? 'chunkSize' : length === undefined ? 'rest' : 'counted'
     // Some servers send the body all the same, and the next client would take it for its answer.
     const mayBeFollowed = this.#isForHead || (hasNoBody && (codings.length > 0 || Number(length) > 0))
-    this.keptMs = mayBeFollowed || this.#state === 'rest' ? 0 : keptMsOf(headers, text[minorAt] === '0')
+    this.keptMs = mayBeFollowed || this.#hadBareLineFeed || this.#state === 'rest' ? 0 : keptMsOf(headers, text[minorAt] === '0')
     this.#sink.head({ status, message: text.slice(messageAt, text.indexOf('\r')), headers, whole })
     return next + (whole?.length ?? 0)
   }

@@ -9,7 +9,8 @@ import { ingressKeptConnections, ingressKeptForBodiesMs } from '../limits.ts'
 import type { Backend } from '../proxy/model.ts'
 import { backendIn, dial, type Dialing, lineKey, whenEstablished } from './dialing.ts'
 import { type Fields, fieldsObject, flow, isWritten, type Sent, whenWhole } from './exchange.ts'
-import { endToEnd, pairsOf, requestFields, requestHeaders, valuesOf } from './forwarding.ts'
+import { fromClient, pairsOf, requestFields, requestHeaders, valuesOf } from './forwarding.ts'
+import { acceptBareLineFeeds } from './line-ends.ts'
 import { Pools } from './pools.ts'
 import { Http2Sessions } from './sessions.ts'
 import { type IngressTimes, timerMs } from './times.ts'
@@ -90,7 +91,7 @@ export class Upstreams {
       connected.setTimeout(timerMs(manner.sendMs ?? answerMs))
       exchange.body.pipe(connected, { end: false })
       whenWhole(exchange.body, () => {
-        const trailers = endToEnd(exchange.trailers())
+        const trailers = fromClient(exchange.trailers())
         if (trailers.length === 0 || isWritten(() => connected.addTrailers(pairsOf(trailers)))) connected.end(() => connected.setTimeout(answerMs))
         else connected.destroy()
       })
@@ -136,6 +137,7 @@ export class Upstreams {
     let isSilent = false
     upstream.once('socket', (own: Socket) => whenEstablished(own, () => {
       isConnected = true
+      acceptBareLineFeeds(upstream, own)
       connected(upstream)
     }))
     upstream.once('timeout', () => {
@@ -188,7 +190,7 @@ export class Upstreams {
       if (!exchange.hasBody) return
       stream.on('wantTrailers', () => {
         stream.setTimeout(timerMs(answerMs))
-        if (!isWritten(() => stream.sendTrailers(fieldsObject(endToEnd(exchange.trailers()))))) cancel?.()
+        if (!isWritten(() => stream.sendTrailers(fieldsObject(fromClient(exchange.trailers()))))) cancel?.()
       })
       exchange.body.pipe(stream, { end: false })
       whenWhole(exchange.body, () => stream.end())

@@ -87,7 +87,7 @@ export async function judge(deps: AccessDeps, policy: Policy, exchange: Exchange
 export function admissionEdits({ realm, external }: Policy, { headers }: Admission, sent: readonly string[]): readonly HeaderEdits[] {
   if (realm === undefined && external === undefined) return []
   // Some servers read an underscore in a name as a dash.
-  const dashed = (name: string): string => name.toLowerCase().replaceAll('_', '-')
+  const dashed = (name: string): string => name.toLowerCase().replaceAll(/[^a-z\d]/g, '-')
   const reserved = new Set(external?.server.responseHeaders.map(dashed))
   const forged = pairsOf(sent).map(([name]) => name).filter((name) => reserved.has(dashed(name)))
   return [{ set: [], add: headers, remove: realm === undefined ? forged : ['authorization', ...forged] }]

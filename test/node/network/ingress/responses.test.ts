@@ -97,11 +97,22 @@ describe('network / ingress / responses', () => {
   it('refuses whatever leaves its end in doubt, without waiting for more', () => {
     const heads = [
       'Content-Length: 1\r\nContent-Length: 1', 'Content-Length: 1, 1', 'Content-Length: +1', 'Content-Length: 1\r\nTransfer-Encoding: chunked',
-      'Content-Length : 1', 'A: b\r\n folded', 'A: b\nContent-Length: 1', 'A: b\rc', 'A: \0', `A: ${'x'.repeat(40_000)}`,
+      'Content-Length : 1', 'A: b\r\n folded', 'Content-Length: 2\nContent-Length: 1', 'A: b\rc', 'A: \0', `A: ${'x'.repeat(40_000)}`,
     ]
     const bodies = ['x\r\n', '-1\r\n', '1\r\nab\r\n', '1\na', `${'f'.repeat(17)}\r\n`, '0\r\nno field\r\n\r\n']
-    const others = ['SSH-2.0', 'HTTP/1.1 200 OK\n\n', 'HTTP/1.1 20 OK\r\n\r\n', 'HTTP/1.1 101 Switching\r\n\r\n']
+    const others = ['SSH-2.0', 'HTTP/1.1 200 OK\r\r\n\n', 'HTTP/1.1 20 OK\r\n\r\n', 'HTTP/1.1 101 Switching\r\n\r\n']
     for (const text of [...heads.map((head) => `${ok}${head}\r\n\r\nx`), ...bodies.map((body) => chunked + body), ...others]) equal(read(text).result, 'malformed', text.slice(0, 99))
+  })
+
+  it('takes LF alone for the end of a header line, however the bytes are cut, and keeps no such connection', () => {
+    const lineEnds = fc.array(fc.constantFrom('\n', '\r\n'), { minLength: 5, maxLength: 5 })
+    const body = 'a\n\nb\r\n\r\n'
+    fc.assert(fc.property(lineEnds, fc.array(fc.nat()), (ends, cuts) => {
+      const lines = ['HTTP/1.1 103 Early Hints', '', 'HTTP/1.1 200 OK', 'Content-Length: 8', '']
+      const keptMs = ends.includes('\n') ? 0 : Number.POSITIVE_INFINITY
+      const text = lines.map((line, at) => `${line}${ends[at]}`).join('') + body
+      deepEqual(read(text, cuts), { result: 'whole', status: 200, headers: 'Content-Length|8', body, trailers: '', keptMs })
+    }), { seed: 1 })
   })
 
   it('knows for how long the connection takes another request', () => {
