@@ -119,6 +119,7 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
       {
         informers, membership: peer.members, clock, metrics, logger: networkLogger, backend: location.backend(), nodePorts,
         events: createEventRecorder({ client: api.events, clock, random, metrics, logger: networkLogger }, 'ingress', name),
+        isTrustedMember: () => !peer.removed() && peer.peers().some((record) => record.name === name && isTrusted(record)),
       },
       {
         nodeName: name, address, cniDirectory: options.cniDirectory, ipamDirectory: join(options.dataDirectory, 'ipam'), clusterCidr, dnsAddress, domain: clusterDomain,

@@ -21,8 +21,8 @@ export class Entrances implements Startable {
     await this.#ingress.start()
   }
 
-  async stop(): Promise<void> {
+  async stop(willReturn = false): Promise<void> {
     await this.#ingress.stop()
-    await this.#holder.stop()
+    await this.#holder.stop(willReturn)
   }
 }

@@ -2,6 +2,7 @@
 // It decides nothing itself.
 import { dirname, resolve } from 'node:path'
 import { required } from '../../protocol/base/assert.ts'
+import { BackOff, shortBackOff } from '../base/back-off.ts'
 import type { Clock, Timer } from '../base/clock.ts'
 import type { PortRange } from '../base/cluster-network.ts'
 import type { DoctorReport } from '../base/control.ts'
@@ -47,6 +48,8 @@ export interface NetworkDeps {
   /** VXLAN, unless there is another. */
   readonly backend?: OverlayBackend | undefined
   readonly nodePorts?: PortRange
+  /** False once this machine has left, was removed, or was made a guest. */
+  readonly isTrustedMember?: () => boolean
 }
 
 export interface NetworkOptions {
@@ -80,12 +83,14 @@ export class Network implements Startable {
   readonly #inForce = Promise.withResolvers<void>()
   #serving = Promise.resolve()
   #retry: Timer | undefined
+  readonly #backOff: BackOff
   #stopped = false
   #ready = false
 
   constructor(deps: NetworkDeps, options: NetworkOptions) {
     this.#deps = deps
     this.#options = options
+    this.#backOff = new BackOff(deps.clock, shortBackOff(retryDelayMs))
     this.#backend = deps.backend ?? new VxlanBackend()
     this.#overlay = new Overlay({ nodes: deps.informers.of(nodes), backend: this.#backend, clock: deps.clock, logger: deps.logger, ready: ({ name }) => this.#begin(name) }, options)
     this.#policies = new PolicyEnforcer(deps, options.nodeName, () => this.#overlay.podCidrs())
@@ -126,11 +131,12 @@ export class Network implements Startable {
     try {
       await this.#startServices(outside)
       this.#ready = true
+      this.#backOff.reset()
     } catch (error) {
       if (this.#stopped) return this.#end()
       this.#deps.logger.error('the proxy or the DNS could not be started', { error })
       await this.#stopServices()
-      this.#retry = this.#deps.clock.after(retryDelayMs, () => this.#begin(outside))
+      this.#retry = this.#deps.clock.after(this.#backOff.nextMs(), () => this.#begin(outside))
     }
     // What has begun since this was stopped would keep the daemon's process for ever.
     if (this.#stopped) await this.#end()
@@ -231,7 +237,7 @@ export class Network implements Startable {
 
   async #stopServices(): Promise<void> {
     for (const end of this.#endings.splice(0)) end()
-    await this.#entrances?.stop()
+    await this.#entrances?.stop(this.#stopped && this.#deps.isTrustedMember?.() === true)
     this.#healthPorts?.stop()
     await this.#proxy?.stop()
     this.#entrances = undefined

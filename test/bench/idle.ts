@@ -1,14 +1,15 @@
-// What a peer costs that has nothing to do: memory and processor time of the daemon's process with all its threads, and what
+// What a peer costs that has nothing to do: memory and processor time of the daemon's process with all its threads and of the edge process, and what
 // it sends to each other peer, counted by the kernel's own counters in the machine's network.
 import { readFileSync } from 'node:fs'
 import { run } from '../support/cluster.ts'
+import { edgePids } from '../support/edge-processes.ts'
 import { BenchCluster, describeLoad } from './cluster.ts'
 import { answer, benchOptions, count, type Figure, ratio, shown } from './figures.ts'
 import { timeUsed } from './parts/processor-time.ts'
 import { besideReference } from './parts/reference.ts'
 
 /** `cpuRatio`: the processor time of one second, to that of the reference computation. */
-const bounds = { residentMiB: 160, cpuRatio: 1.5, sentKilobytesPerSecond: 1.5 } as const
+const bounds = { residentMiB: 160, edgeMiB: 40, cpuRatio: 1.5, sentKilobytesPerSecond: 1.5 } as const
 /** Of a cluster of `--home` with more peers, which probe each other. The time holds for their mean: the leader has more to do for each of them. */
 const many = { fromPeers: 4, cpuRatio: bounds.cpuRatio * 1.5, residentMiB: 180 } as const
 
@@ -19,6 +20,7 @@ const table = 'shoal_bench'
 
 interface Reading {
   readonly cpuTicks: number
+  readonly edgeMiB: number
   readonly residentMiB: number
   /** Bytes of IP sent, by address. */
   readonly sent: ReadonlyMap<string, number>
@@ -28,6 +30,12 @@ const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(
 
 /** VmRSS in MiB (proc_pid_status(5)). */
 export const residentMiB = (status: string): number => Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1] ?? Number.NaN) / 1024
+
+/** PSS in MiB. Most resident pages of an edge process are Node's code, which the daemon's figure already counts. */
+const proportionalMiB = (pid: number): number =>
+  Number(/^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1]) / 1024
+
+const cpuTicksOf = (pid: number): number => timeUsed(readFileSync(`/proc/${pid}/stat`, 'utf8')).ownTicks
 
 /** Bytes by destination from the rules of the counting table. */
 export function sentBytes(rules: string): ReadonlyMap<string, number> {
@@ -42,8 +50,11 @@ async function countTraffic(cluster: BenchCluster, machinePid: number, addresses
 
 async function read(cluster: BenchCluster, pid: number, machinePid: number): Promise<Reading> {
   const rules = (await cluster.inNetworkAt(machinePid, 'nft', 'list', 'table', 'ip', table)) ?? ''
+  const edges = edgePids(machinePid)
+  if (edges.length === 0) throw new Error('a machine has no edge process')
   return {
-    cpuTicks: timeUsed(readFileSync(`/proc/${pid}/stat`, 'utf8')).ownTicks,
+    cpuTicks: [pid, ...edges].reduce((sum, each) => sum + cpuTicksOf(each), 0),
+    edgeMiB: edges.reduce((sum, each) => sum + proportionalMiB(each), 0),
     residentMiB: residentMiB(readFileSync(`/proc/${pid}/status`, 'utf8')),
     sent: sentBytes(rules),
   }
@@ -75,7 +86,9 @@ async function measure(cluster: BenchCluster, quick: boolean): Promise<readonly 
     const cpuPercent = ((last.cpuTicks - first.cpuTicks) / ticksPerSecond / seconds) * 100
     return [{ name, residentMiB: last.residentMiB, cpuPercent, sentKilobytesPerSecond: Math.max(...rates) }]
   })
-  return idleFigures(costs, referenceMs)
+  const ofEdges = after.map(({ edgeMiB }, i) =>
+    count(`${peers[i]?.name}: memory of the edge process (PSS)`, edgeMiB, 'MiB', { atMost: bounds.edgeMiB }))
+  return [...idleFigures(costs, referenceMs), ...ofEdges]
 }
 
 /** What one peer took. */

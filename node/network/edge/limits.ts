@@ -11,7 +11,7 @@ export const startMostMs = 60_000
 /** How often the daemon looks for that socket. */
 export const startPollMs = 20
 /** The back-off for a process that ends again and again. The first restart does not wait. */
-export const restartBackOffMs = { first: 250, most: 8_000 } as const
+export const restartBackOff = { firstMs: 250, maxMs: 8_000 } as const
 /** A process that ran for this long resets the back-off. */
 export const steadyMs = 30_000
 /** Without a daemon, the process checks this often whether it is still wanted. */

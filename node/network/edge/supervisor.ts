@@ -4,7 +4,7 @@ import { hash } from 'node:crypto'
 import { EventEmitter, once } from 'node:events'
 import { mkdir, readFile, truncate } from 'node:fs/promises'
 import { connect, type Socket } from 'node:net'
-import { backOffMs } from '../../base/back-off.ts'
+import { retryWaitMs } from '../../base/back-off.ts'
 import { type Clock, delay, every, type Timer } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -17,7 +17,7 @@ import type { IngressProxy, IngressReport } from '../ingress/host.ts'
 import { dnsAnswers, edgeFailures } from '../metrics.ts'
 import { currentPid, edgeTitle, errorFileIn, socketOf } from './files.ts'
 import {
-  lastWordsChars, missedPingsMost, pingEveryMs, restartBackOffMs, startMostMs, startPollMs, steadyMs,
+  lastWordsChars, missedPingsMost, pingEveryMs, restartBackOff, startMostMs, startPollMs, steadyMs,
 } from './limits.ts'
 import { type EdgeOrder, type EdgeReport, type EdgeSettings, type Hello, type Pong, receive, send } from './messages.ts'
 
@@ -115,7 +115,7 @@ export class EdgeSupervisor {
     if (this.#isStopped) return
     const { clock } = this.#deps
     if (clock.bootMs() - lastStartMs > steadyMs) this.#failures = 0
-    const waitMs = backOffMs(this.#failures++, restartBackOffMs.first, restartBackOffMs.most)
+    const waitMs = retryWaitMs(clock, restartBackOff, this.#failures++)
     this.#retry = clock.after(waitMs, () => this.start())
   }
 

@@ -101,13 +101,17 @@ export class AddressHolder {
     })
   }
 
-  /** Gives every address up: the peers that stay see this one leave and take over. */
-  async stop(): Promise<void> {
+  /**
+   * Gives every address up: the peers that stay see this one leave and take over. `willReturn`: the next daemon will
+   * serve by this interface, so an address that nobody could take over stays.
+   */
+  async stop(willReturn = false): Promise<void> {
     this.#stopped = true
     this.#timer?.cancel()
     for (const end of this.#endings.splice(0)) end()
     await this.#syncing.stop()
-    for (const address of this.#held ?? []) await runCommand('ip', ['addr', 'del', single(address)[0] ?? '', 'dev', this.#options.outside])
+    const givenUp = [...this.#held ?? []].filter((address) => !willReturn || this.#wanted.hasSubstitute(address))
+    for (const address of givenUp) await runCommand('ip', ['addr', 'del', single(address)[0] ?? '', 'dev', this.#options.outside])
     this.#held = undefined
   }
 

@@ -92,6 +92,15 @@ export class WantedAddresses {
     )
   }
 
+  /** Whether another live machine could answer for the address. */
+  hasSubstitute(address: string): boolean {
+    const { informers, membership } = this.#deps
+    const { nodeByAddress, guests, strangersTo: strangers } = placesOf(informers.of(nodes).cache.list())
+    const unable = new Set([this.#self, ...guests, ...strangers?.(address) ?? []])
+    const able = new Set(nodeByAddress.values()).difference(unable)
+    return membership.members().some(({ name, state }) => state === 'alive' && able.has(name))
+  }
+
   /** Only while it follows. */
   now(): readonly string[] {
     const { informers, membership } = this.#deps

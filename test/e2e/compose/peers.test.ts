@@ -69,6 +69,19 @@ describe('e2e / compose / peers', function () {
     await cluster.serves([1, 2, 3], port)
   })
 
+  it('the process that serves DNS and Ingress outlives a killed daemon, and the next daemon adopts it', async () => {
+    const shell = async (script: string): Promise<string> => (await cluster.inside(2, 'bash', '-c', script)).stdout
+    const edge = (): Promise<string> => shell(': < /dev/tcp/10.96.0.10/53 && readlink /run/shoal/edge/current')
+    const daemon = (): Promise<string> => shell('grep -lszx "daemo[n]" /proc/[0-9]*/cmdline | cut -d / -f 3')
+    const [before, killed] = [await edge(), await daemon()]
+    match(before, /^\d+\.sock$/m)
+    await shell(`kill -KILL ${killed}`)
+    equal(await edge(), before)
+    await eventually('another daemon', async () => !['', killed].includes(await daemon()), 60_000)
+    await cluster.ready(2, ['peer-1', 'peer-2', 'peer-3'])
+    equal(await edge(), before)
+  })
+
   it("a Pod's limit is a limit of its cgroup inside the container", async () => {
     const kubectl = await cluster.kubectl(1)
     const overrides = { spec: { containers: [{ name: 'small', image: 'nginx', imagePullPolicy: 'IfNotPresent', command: ['sleep', '1000'], resources: { limits: { memory: '48Mi' } } }], nodeName: 'peer-1' } }

@@ -1,4 +1,4 @@
-// The Ingress of one peer on the fake API, with the proxy's own thread: what it serves is held by the other tests of this folder;
+// The Ingress of one peer on the fake API, with a proxy in the same thread: what it serves is held by the other tests of this folder;
 // here are its beginning and what it tells people.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { once } from 'node:events'
@@ -9,6 +9,7 @@ import type { MemberView, MembershipView } from '../../../../node/base/views.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { Informers } from '../../../../node/client/informers.ts'
 import { ingresses } from '../../../../node/client/resource-types.ts'
+import type { IngressOrder, IngressProxy } from '../../../../node/network/ingress/host.ts'
 import { Ingress } from '../../../../node/network/ingress/ingress.ts'
 import { ranked } from '../../../../node/objects/services/announcer.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -131,6 +132,36 @@ describe('network / ingress / ingress', () => {
     } finally {
       web.close()
     }
+  })
+
+  it('the first table for a proxy that already serves has its Gateways and Secrets, however long they take', async () => {
+    const gatewayApi = '/apis/gateway.networking.k8s.io/v1'
+    const own = { metadata: { name: 'shoal' }, spec: { controllerName: 'shoal.dev/gateway' } }
+    const listeners = [{ name: 'http', port: 8080, protocol: 'HTTP' }]
+    const gateway = { metadata: { name: 'web' }, spec: { gatewayClassName: 'shoal', listeners } }
+    api.put(`${gatewayApi}/gatewayclasses`, own)
+    api.put(`${gatewayApi}/namespaces/default/gateways`, gateway)
+    const heldBack: (() => void)[] = []
+    const apart = informers.apart.bind(informers)
+    informers.apart = (type, narrow) => {
+      const informer = apart(type, narrow)
+      heldBack.push(informer.start.bind(informer))
+      return Object.assign(informer, { start: () => undefined })
+    }
+    const orders: IngressOrder[] = []
+    const proxy: IngressProxy = { hasEarlierTable: () => true, tell: (one) => orders.push(one), follow: () => () => undefined }
+    const events = { event: () => undefined }
+    const ingress = new Ingress({ informers, membership, clock: api.clock, logger: silentLogger, events, proxy }, 'a')
+    begun.push(ingress)
+    await ingress.start()
+    await eventually('the watch of the Secret', () => heldBack.length > 0)
+    api.clock.advance(60_000)
+    await settle(12)
+    equal(orders.length, 0)
+    for (const start of heldBack) start()
+    const first = await eventually('a table', () => orders[0])
+    const table = first.kind === 'table' ? first.table : undefined
+    deepEqual([table?.routes.length, table?.certificates?.length, table?.gateways?.listeners.length], [1, 1, 1])
   })
 
   it('a Secret that is slow to come holds back the end of another Ingress only for a moment', async () => {

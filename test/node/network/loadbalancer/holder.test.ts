@@ -8,7 +8,8 @@ import { isIpv6On } from '../../../../node/platform/ipv6.ts'
 const zone = join(import.meta.dirname, '../../../../node')
 const addresses = isIpv6On() ? ['192.0.2.80', 'fd00::80'] : ['192.0.2.80']
 
-const script = `
+/** `ending` stops the holder. */
+const script = (ending: string): string => `
 import { execFileSync } from 'node:child_process'
 import { AddressHolder } from '${zone}/network/loadbalancer/holder.ts'
 import { silentLogger } from '${zone}/base/logger.ts'
@@ -20,9 +21,10 @@ const objects = {
   nodes: [{ metadata: { name: 'self' }, status: { addresses: [{ type: 'InternalIP', address: '192.0.2.1' }] } }],
 }
 const informers = { of: ({ resource }) => ({ cache: { list: () => objects[resource] ?? [], byIndex: () => [] }, addIndex() {}, onChange: () => () => {} }), whenSynced: async () => {} }
+const members = []
 let tick
 const clock = { after: (_, run) => { tick = run; return { cancel() {} } }, bootMs: () => 0 }
-const holder = new AddressHolder({ informers, membership: { members: () => [], onChange: () => () => {} }, clock, logger: silentLogger, metrics: noMetrics }, { self: 'self', outside: 'here', families: ['IPv4', 'IPv6'] })
+const holder = new AddressHolder({ informers, membership: { members: () => members, onChange: () => () => {} }, clock, logger: silentLogger, metrics: noMetrics }, { self: 'self', outside: 'here', families: ['IPv4', 'IPv6'] })
 const there = async () => {
   while (!addresses.every((address) => ip('-o', 'addr', 'show', 'dev', 'here').includes(' ' + address + '/'))) {
     tick()
@@ -34,17 +36,30 @@ await there()
 for (const address of addresses) ip('addr', 'del', address + (address.includes(':') ? '/128' : '/32'), 'dev', 'here')
 await there()
 if (addresses.length > 1) console.log(/ src (\\S+)/.exec(ip('-6', 'route', 'get', 'fd00::9'))[1])
-await holder.stop()
+${ending}
 console.log(addresses.filter((address) => ip('-o', 'addr').includes(address)).length)
 `
 
 const shell = `ip link add here type veth peer name there; ip link set there up; ip addr add 192.0.2.1/24 dev here; ip addr add fd00::1/64 dev here nodad 2> /dev/null; ip link set here up
 exec "$0" --input-type=module -e "$1"`
 
+function run(ending: string): { readonly stdout: string; readonly stderr: string } {
+  const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
+  return spawnSync('unshare', [...user, '--net', 'sh', '-c', shell, process.execPath, script(ending)], { encoding: 'utf8', timeout: 18_000, killSignal: 'SIGKILL' })
+}
+
 describe('network / load balancer / holder', () => {
+  it('leaves an address to the next daemon only if no other machine can take it over', () => {
+    const leftBeside = (state: string): number => Number(run(`
+      objects.nodes.push({ metadata: { name: 'b' }, status: { addresses: [{ type: 'InternalIP', address: '192.0.2.2' }] } })
+      members.push({ name: 'b', state: '${state}' })
+      await holder.stop(true)`).stdout.split('\n').at(-2))
+    equal(leftBeside('dead'), addresses.length)
+    equal(leftBeside('alive'), 0)
+  })
+
   it('puts an address back that somebody took away, and begins no connection of its own there', () => {
-    const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
-    const { stdout, stderr } = spawnSync('unshare', [...user, '--net', 'sh', '-c', shell, process.execPath, script], { encoding: 'utf8', timeout: 18_000, killSignal: 'SIGKILL' })
+    const { stdout, stderr } = run('await holder.stop()')
     equal(stdout, addresses.length > 1 ? 'fd00::1\n0\n' : '0\n', stderr)
   })
 })
