@@ -27,6 +27,8 @@ export interface Machine {
 
 export class Containers {
   readonly #byMachine = new Map<number, Map<string, Container>>()
+  /** The ties that machines have given up, as on their disks. Each is known to one machine only. */
+  readonly endedTies = new Set<string>()
   /** How many were ever started. */
   started = 0
 

@@ -1,14 +1,18 @@
 // A kubelet without containers: it shows its Node, runs the Pods that are bound to it, ends those that are deleted, and keeps
 // to the rules for what must be unique: it starts such a Pod only under a lease and after a claim of its own has gone through
-// the log, and stops it when the lease ends. It knows the API and its own copy, and nothing of the other machines.
+// the log, and stops it when the lease ends. A Pod that is tied to it needs neither, until it has confirmed the end of the
+// tie. It knows the API and its own copy, and nothing of the other machines.
 import { timestamp } from '../../node/base/clock.ts'
 import type { Clock } from '../../node/base/clock.ts'
 import type { Client } from '../../node/client/client.ts'
 import { ApiError } from '../../node/client/errors.ts'
 import { nodes as nodeType, pods as podType } from '../../node/client/resource-types.ts'
 import type { Node, Pod } from '../../node/objects/generated/core-v1.ts'
+import { fencedPods, fencedPodsAnnotation } from '../../node/objects/pods/fence.ts'
 import { isPodReady, withPodCondition } from '../../node/objects/pods/lifecycle.ts'
+import { tieHolds, tieOf, tiePatch } from '../../node/objects/pods/tie.ts'
 import { isUniquePod } from '../../node/objects/unique-pods.ts'
+import { volumesDirectory } from '../../node/objects/volumes/annotations.ts'
 import type { Containers } from './containers.ts'
 
 /** How often it looks at everything. */
@@ -36,6 +40,8 @@ export class SimKubelet {
   readonly #deps: KubeletDeps
   /** Pods about which a request is under way. */
   readonly #busy = new Set<string>()
+  /** The Pods that were tied at the last look. */
+  #tied: readonly Pod[] = []
 
   constructor(deps: KubeletDeps) {
     this.#deps = deps
@@ -53,8 +59,12 @@ export class SimKubelet {
     const pods = this.#deps.localPods()
     const known = new Set(pods.map((pod) => pod.metadata.uid))
     const leased = this.#leased()
+    const tied = pods.filter((pod) => this.#isTied(pod))
+    for (const pod of this.#tied) if (!known.has(pod.metadata.uid)) this.#endTie(pod)
+    this.#tied = tied
     for (const { uid, unique } of [...containers.of(machine).values()]) {
-      if (!known.has(uid) || (unique && !leased)) containers.stop(machine, uid)
+      const needsLease = unique && !tied.some(({ metadata }) => metadata.uid === uid)
+      if (!known.has(uid) || (needsLease && !leased)) containers.stop(machine, uid)
     }
     this.#work('node', () => this.#showNode())
     for (const pod of pods) {
@@ -65,6 +75,17 @@ export class SimKubelet {
 
   #leased(): boolean {
     return this.#deps.clock.bootMs() < this.#deps.leaseUntilMs()
+  }
+
+  #isTied(pod: Pod): boolean {
+    const tie = tieOf(pod)
+    if (tie === undefined) return false
+    return tieHolds(tie, { hasEnded: this.#deps.containers.endedTies.has(tie.id), isLeased: this.#leased() })
+  }
+
+  #endTie(pod: Pod): void {
+    const tie = tieOf(pod)
+    if (tie !== undefined) this.#deps.containers.endedTies.add(tie.id)
   }
 
   /** One request at a time about each thing; what is refused is looked at again. */
@@ -83,24 +104,40 @@ export class SimKubelet {
     const ready = { type: 'Ready', status: 'True', reason: 'KubeletReady', lastTransitionTime: now }
     const resources = { cpu: '8', memory: '16Gi', pods: '110' }
     if (node === undefined) {
-      await client.resource(nodeType).create({ metadata: { name: nodeName, labels: { 'kubernetes.io/hostname': nodeName } }, status: { conditions: [ready], allocatable: resources, capacity: resources } })
+      const metadata = { name: nodeName, labels: { 'kubernetes.io/hostname': nodeName }, annotations: { [volumesDirectory]: '/v' } }
+      await client.resource(nodeType).create({ metadata, status: { conditions: [ready], allocatable: resources, capacity: resources } })
     } else if (node.status?.conditions?.find((one) => one.type === 'Ready')?.status !== 'True') {
       const others = (node.status?.conditions ?? []).filter((one) => one.type !== 'Ready')
       await client.resource(nodeType).patch(nodeName, undefined, { status: { conditions: [...others, ready] } }, { subresource: 'status' })
-    }
+    } else await this.#liftFence(node)
+  }
+
+  async #liftFence(node: Node): Promise<void> {
+    const { client, containers, machine, nodeName } = this.#deps
+    const fenced = fencedPods(node)
+    if (fenced.length === 0 || fenced.some(({ uid }) => containers.of(machine).has(uid))) return
+    const metadata = { resourceVersion: node.metadata.resourceVersion, annotations: { [fencedPodsAnnotation]: null } }
+    await client.resource(nodeType).patch(nodeName, undefined, { metadata })
   }
 
   async #bring(pod: Pod): Promise<void> {
     const { containers, machine, client } = this.#deps
     const { name = '', namespace = '', uid = '' } = pod.metadata
     if (pod.metadata.deletionTimestamp !== undefined) {
+      this.#endTie(pod)
       containers.stop(machine, uid)
       await client.resource(podType).delete(name, namespace, { uid, gracePeriodSeconds: 0 })
       return
     }
+    const isTied = this.#isTied(pod)
+    if (!isTied && tieOf(pod) !== undefined && this.#leased()) {
+      this.#endTie(pod)
+      await client.resource(podType).patch(name, namespace, tiePatch(pod, null))
+      return
+    }
     const unique = isUniquePod(pod, () => undefined)
     if (!containers.of(machine).has(uid)) {
-      if (unique && !(await this.#claim(pod))) return
+      if (unique && !isTied && !(await this.#claim(pod))) return
       const owner = pod.metadata.ownerReferences?.[0]?.name ?? ''
       containers.start(machine, { namespace, name, uid, owner, unique })
     }

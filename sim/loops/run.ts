@@ -1,6 +1,7 @@
 // One run of whole control loops in virtual time: every peer has the daemon's controllers and scheduler and a simulated
 // kubelet aboard, a user changes what is wanted, and faults go on. Safety: no write of a work outside its epoch, no Pod on two
-// nodes, never two of what must be unique, and all that the protocol promises. Liveness: when the faults are over, what is
+// nodes, never two of what must be unique, a tied Pod runs whenever its machine does,
+// and all that the protocol promises. Liveness: when the faults are over, what is
 // wanted runs, and nothing else. It waits for promises, so it is told how to let them run.
 import { leaderCompleteness, logMatching } from '../checkers/logs.ts'
 import { boundOnce } from './bindings.ts'
@@ -19,8 +20,9 @@ import { World } from '../world/world.ts'
 import type { SimUs } from '../world/world.ts'
 import { Containers } from './containers.ts'
 import { SimDaemon } from './daemon.ts'
+import { ServingChecker } from './serving.ts'
 import { simTakeover } from './takeover.ts'
-import { uniqueReplicas, uniqueSet, User } from './user.ts'
+import { tiedSet, uniqueReplicas, uniqueSet, User } from './user.ts'
 
 /** After the faults everything wanted must run within this time: a lease must run out, its Pods move, and loops that failed wait half a minute. */
 export const loopsBudgetUs: SimUs = 120_000_000
@@ -73,9 +75,15 @@ async function phases(cluster: Cluster, containers: Containers, settle: () => Pr
   demand(cluster.build(), 'liveness', () => 'the cluster was not built in time')
   const user = new User(cluster, settle)
   await user.begin()
+  const serving = new ServingChecker(`${tiedSet}-0`, cluster, containers)
+  const tiedByUs = world.nowUs + loopsBudgetUs
+  while (!serving.begin()) {
+    demand(world.nowUs < tiedByUs, 'liveness', () => 'a Pod with a local volume was not tied in time')
+    await world.runSettled(world.nowUs + lookUs, settle)
+  }
   const nemesis = new Nemesis(cluster, options.schedule ?? drawFaults(options))
   watchLeases(cluster)
-  watchUnique(cluster, containers)
+  watchContainers(cluster, containers, serving)
   user.start()
   nemesis.start()
   await world.runSettled(world.nowUs + options.faultyUs, settle)
@@ -92,10 +100,11 @@ async function phases(cluster: Cluster, containers: Containers, settle: () => Pr
   throw new Violation('liveness', `after ${loopsBudgetUs / 1e6} s without faults there is still missing: ${missing}`)
 }
 
-function watchUnique(cluster: Cluster, containers: Containers): void {
+function watchContainers(cluster: Cluster, containers: Containers, serving: ServingChecker): void {
   cluster.world.after(sampleUs, () => {
     containers.check(cluster.joined(), cluster.world.nowUs)
-    watchUnique(cluster, containers)
+    serving.check()
+    watchContainers(cluster, containers, serving)
   })
 }
 

@@ -1,7 +1,9 @@
-// The user of a run of control loops: creates two Deployments and a StatefulSet, changes now and then how many replicas are wanted, through
+// The user of a run of control loops: creates Deployments and StatefulSets, changes now and then how many replicas are wanted and
+// whether volumes may be given up, and deletes Pods that have them. It writes through
 // whichever peer it finds, and remembers what the last word was. A change whose answer does not come is told again.
 import type { Random } from '../../protocol/base/random.ts'
 import type { JsonObject } from '../../node/objects/json.ts'
+import { onPeerLossAnnotation, ownProvisioner } from '../../node/objects/volumes/classes.ts'
 import type { Cluster } from '../cluster.ts'
 import { exponentialUs } from '../world/world.ts'
 import type { SimUs } from '../world/world.ts'
@@ -14,6 +16,11 @@ const replicasMost = 6
 /** The StatefulSet, whose Pods must be unique. */
 export const uniqueSet = 'unique'
 export const uniqueReplicas = 2
+/** A StatefulSet of one Pod with a local volume, which the user leaves alone. */
+export const tiedSet = 'tied'
+/** One whose volumes are at times given up when their machine is gone. Each of the two has a class of its name. */
+const movableSet = 'movable'
+const movableReplicas = 3
 
 export class User {
   /** Wanted replicas by Deployment. */
@@ -22,6 +29,7 @@ export class User {
   readonly #random: Random
   readonly #settle: () => Promise<void>
   #stopped = false
+  #isMovable = false
   /** Deployments whose last word has not gone through. */
   readonly #open = new Set<string>()
 
@@ -35,11 +43,39 @@ export class User {
   async begin(): Promise<void> {
     this.#put('/registry/core/namespaces/default', () => ({ metadata: { name: 'default', uid: 'default' }, spec: { finalizers: ['kubernetes'] }, status: { phase: 'Active' } }))
     for (const name of this.wanted.keys()) this.#tell(name)
-    this.#put(`/registry/apps/statefulsets/default/${uniqueSet}`, () => ({
-      metadata: { name: uniqueSet, namespace: 'default', uid: uniqueSet, generation: 1 },
-      spec: { ...specOf(uniqueSet, uniqueReplicas), serviceName: uniqueSet, podManagementPolicy: 'Parallel', updateStrategy: { type: 'RollingUpdate' }, revisionHistoryLimit: 10 },
-    }))
+    this.#putSet(uniqueSet, uniqueReplicas, [])
+    for (const [name, replicas] of [[tiedSet, 1], [movableSet, movableReplicas]] as const) {
+      const spec = { storageClassName: name, accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1' } } }
+      this.#putClass(name)
+      this.#putSet(name, replicas, [{ metadata: { name: 'data' }, spec }])
+    }
     await this.#until()
+  }
+
+  #putSet(name: string, replicas: number, volumeClaimTemplates: readonly JsonObject[]): void {
+    const rules = { podManagementPolicy: 'Parallel', updateStrategy: { type: 'RollingUpdate' }, revisionHistoryLimit: 10 }
+    this.#put(`/registry/apps/statefulsets/default/${name}`, () => ({
+      metadata: { name, namespace: 'default', uid: name, generation: 1 },
+      spec: { ...specOf(name, replicas), ...rules, serviceName: name, volumeClaimTemplates },
+    }))
+  }
+
+  #putClass(name: string): void {
+    this.#put(`/registry/storage.k8s.io/storageclasses/${name}`, () => {
+      const annotations = name === movableSet && this.#isMovable ? { [onPeerLossAnnotation]: 'recreate' } : {}
+      const metadata = { name, uid: `class-${name}`, annotations }
+      return { metadata, provisioner: ownProvisioner, volumeBindingMode: 'WaitForFirstConsumer' }
+    })
+  }
+
+  #changeVolumes(): void {
+    if (this.#random.integer(2) === 0) {
+      this.#isMovable = !this.#isMovable
+      return this.#putClass(movableSet)
+    }
+    const deleted = { deletionTimestamp: '2026-01-01T00:00:00Z', deletionGracePeriodSeconds: 30, resourceVersion: undefined }
+    const key = `/registry/core/pods/default/${movableSet}-${this.#random.integer(movableReplicas)}`
+    this.#put(key, (old) => old && { ...old, metadata: { ...old.metadata, ...deleted } })
   }
 
   /** Changes its mind now and then. */
@@ -49,6 +85,7 @@ export class User {
       const name = this.#random.pick([...this.wanted.keys()])
       this.wanted.set(name, this.#random.integer(replicasMost + 1))
       this.#tell(name)
+      this.#changeVolumes()
       this.start()
     })
   }
@@ -75,14 +112,16 @@ export class User {
   }
 
   /** Writes an object over the version that a peer has, again and again until that went through. */
-  #put(key: string, change: (old: StoredObject | undefined) => StoredObject): void {
+  #put(key: string, change: (old: StoredObject | undefined) => StoredObject | undefined): void {
     this.#open.add(key)
     const again = (): void => this.#cluster.world.after(retryUs, () => this.#put(key, change))
     const running = this.#cluster.running().filter((peer) => !peer.paused)
     if (running.length === 0) return again()
     const peer = this.#random.pick(running)
     const row = peer.machine.keys.get(key)
-    const value = encodeObject(change(row === undefined ? undefined : decodeObject(row.value, row.revision)))
+    const changed = change(row === undefined ? undefined : decodeObject(row.value, row.revision))
+    if (changed === undefined) return void this.#open.delete(key)
+    const value = encodeObject(changed)
     const condition = row === undefined ? { kind: 'absent' as const, key } : { kind: 'version' as const, key, version: row.revision }
     peer.write({ conditions: [condition], writes: [{ kind: 'put', key, value, terminating: false }] }, (answer) => {
       if (answer.kind === 'applied') this.#open.delete(key)

@@ -5,6 +5,7 @@ import { attachmentMutants } from './attachment-mutants.ts'
 import { guestMutants } from './guest-mutants.ts'
 import { largeMutants } from './large-mutants.ts'
 import { lateMutants } from './late-mutants.ts'
+import { tieMutants } from './tie-mutants.ts'
 import { timeMutants } from './time-mutants.ts'
 import { liarMutants } from './liar-mutants.ts'
 import { scenario } from './mutant.ts'
@@ -466,4 +467,4 @@ const loopMutants: readonly Mutant[] = [
 ]
 
 /** Every wrong variant. */
-export const mutants: readonly Mutant[] = [...loopMutants, ...elections, ...log, ...answers, ...standbys, ...changes, ...readMutants, ...stateMutants, ...clusterMutants, ...memoryMutants, ...leaseMutants, ...lateMutants, ...timeMutants, ...watchMutants, ...liarMutants, ...guestMutants, ...largeMutants, ...attachmentMutants]
+export const mutants: readonly Mutant[] = [...loopMutants, ...elections, ...log, ...answers, ...standbys, ...changes, ...readMutants, ...stateMutants, ...clusterMutants, ...memoryMutants, ...leaseMutants, ...lateMutants, ...timeMutants, ...watchMutants, ...liarMutants, ...guestMutants, ...largeMutants, ...attachmentMutants, ...tieMutants]

@@ -12,7 +12,7 @@ import { isConflict, isNotFound } from '../../client/errors.ts'
 import { persistentVolumeClaims, pods } from '../../client/resource-types.ts'
 import { fencedPods } from '../../objects/pods/fence.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
-import { type Tie, tieOf, tiePatch } from '../../objects/pods/tie.ts'
+import { type Tie, tieHolds, tieOf, tiePatch } from '../../objects/pods/tie.ts'
 import { isOfStatefulSet, isUniquePod } from '../../objects/unique-pods.ts'
 import { claimsOf } from '../../objects/volumes/claims.ts'
 import type { Node, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
@@ -163,12 +163,12 @@ export class UniqueGuard {
     return this.#unique.has(uid) || this.#others.has(uid)
   }
 
-  /** A revoked tie is given up only under a lease, so that the change never stops the Pod. */
+  /** Leaves the Pod alone while its tie holds, and fences it after that. */
   async #followTie(pod: Pod, tie: Tie): Promise<void> {
     const { uid } = identityOf(pod)
     const hasEnded = this.#deps.endedTies.has(tie.id)
     const mayConfirm = this.#leased(leaseStartMarginMs)
-    const holds = !hasEnded && !(tie.isRevoked && mayConfirm)
+    const holds = tieHolds(tie, { hasEnded, isLeased: mayConfirm })
     if (holds) this.forget(uid)
     if (hasEnded || tie.isRevoked) this.#revoked.add(uid)
     if (!holds && await this.#guard(pod) && mayConfirm) await this.#confirm(pod, tie)

@@ -24,6 +24,15 @@ export function tieOf(pod: Pod): Tie | undefined {
 /** Whether the Pod may run on its machine without a lease. */
 export const isTied = (pod: Pod): boolean => tieOf(pod) !== undefined
 
+/**
+ * Whether a kubelet leaves the Pod without a lease. It gives up a revoked tie only under a lease, so that the change
+ * never stops the Pod, and never honours one that it has given up.
+ */
+export function tieHolds(tie: Tie, kubelet: { readonly hasEnded: boolean; readonly isLeased: boolean }): boolean {
+  const { hasEnded, isLeased } = kubelet
+  return !hasEnded && !(tie.isRevoked && isLeased)
+}
+
 /** The annotation's value that ties this version of the Pod. */
 export const grantedTie = (pod: Pod): string => `${prefixOf(pod)}${pod.metadata.resourceVersion ?? '0'}`
 

@@ -1,0 +1,39 @@
+// Wrong variants of Pods that run without a lease. Each stops one that must keep running, or lets one run twice.
+import type { Hunt, Mutant } from './mutant.ts'
+
+const tie = 'node/objects/pods/tie.ts'
+const fencing = 'node/controllers/persistent-volume/fencing/plan.ts'
+const loopsFrom = (first: number): readonly Hunt[] => [{ kind: 'loops', seeds: 400, first }]
+
+/** The wrong variants of ties. */
+export const tieMutants: readonly Mutant[] = [
+  {
+    name: 'a tied Pod stops with the lease',
+    file: tie,
+    find: 'return !hasEnded && !(tie.isRevoked && isLeased)',
+    replace: 'return !hasEnded && !tie.isRevoked && isLeased',
+    hunts: loopsFrom(1),
+  },
+  {
+    name: 'a tied Pod is evicted from an unreachable node',
+    file: 'node/controllers/node-lifecycle/plan.ts',
+    find: 'taint.key !== taintUnreachable || hasOwnLimit(taint)',
+    replace: 'true',
+    hunts: loopsFrom(1),
+  },
+  {
+    name: 'a tied Pod counts as fenced before its kubelet has confirmed that',
+    file: fencing,
+    find: 'value: revokedTie(tie)',
+    replace: 'value: null',
+    also: { file: fencing, find: '!isReachable(node) || fencedPods(node).length > 0', replace: 'false' },
+    hunts: loopsFrom(1),
+  },
+  {
+    name: 'a tied Pod that was deleted on an unreachable node counts as stopped',
+    file: 'node/controllers/persistent-volume/loss.ts',
+    find: 'isUnfenced(volume) || users',
+    replace: 'users',
+    hunts: loopsFrom(1),
+  },
+]
