@@ -7,7 +7,7 @@ export const proposalSeconds = histogram(
 )
 
 export const leaseLeft = gauge(
-  'shoal_peer_lease_left_seconds', 'How long the lease of this peer was still valid at the last look. Without a lease no Pod that must be unique runs here.',
+  'shoal_peer_lease_left_seconds', 'How long the lease of this peer was still valid at the last look. Without a lease a Pod that must be unique runs here only if it is tied to this machine.',
 )
 
 export const clockAheadGauge = gauge(

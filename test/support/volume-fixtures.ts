@@ -32,6 +32,17 @@ export const makeNode = (name: string, more: { readonly gone?: boolean; readonly
   status: { conditions: [{ type: 'Ready', status: more.gone === true ? 'Unknown' : 'True' }] },
 })
 
+/** The Node as that of a public machine. */
+export function onInternet(node: Node): Node {
+  const addresses = [{ type: 'InternalIP', address: '10.0.0.1' }, { type: 'ExternalIP', address: '203.0.113.1' }]
+  return { ...node, status: { ...node.status, addresses } }
+}
+
+/** The Node as that of a machine in this site. */
+export function atHome(node: Node, site: string): Node {
+  return { ...node, metadata: { ...node.metadata, labels: { ...node.metadata.labels, 'topology.kubernetes.io/zone': site } } }
+}
+
 /** A Pod that uses the claim. */
 export const makeUser = (claimName: string, nodeName?: string, name = 'web'): Pod => ({
   metadata: { name, namespace: 'default', uid: `uid-${name}` },

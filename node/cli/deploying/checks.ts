@@ -1,10 +1,13 @@
 // What is asked of the cluster before anything is built, because a deployment would succeed and its sites would not be served as meant.
 import type { Client } from '../../client/client.ts'
-import { ApiError } from '../../client/errors.ts'
+import { ApiError, ifOutOfReach } from '../../client/errors.ts'
+import { nodes } from '../../client/resource-types.ts'
 import type { Conversion, ProjectObject } from '../../deploy/convert/types.ts'
 import { hostsOf } from '../../deploy/rollout/kinds.ts'
 import { takenText } from '../../objects/hosts/route-claims.ts'
 import { imagesPath, platformsName } from '../../objects/images/upload.ts'
+import { comeBackSetting, oneLineSetting } from '../../objects/volumes/copies/settings.ts'
+import { lonePublicMachine, oneLineWarning } from '../../objects/volumes/fencing.ts'
 import { claimsIn } from '../../objects/why/ingress.ts'
 import { explained } from '../why/reading.ts'
 import { hostMoves, hostTaken } from './errors.ts'
@@ -41,6 +44,18 @@ export function checkAnnotations({ namespace, hosts }: Conversion, live: readonl
     const annotations = addedAnnotations(present).filter((key) => !(key in next))
     if (present !== undefined && annotations.length > 0) throw hostMoves.make({ host, namespace, from: present.metadata.name, to: ingress, annotations })
   }
+}
+
+/** One warning for each volume that asks to come back by itself, and would not from the only public machine. */
+export async function comeBackWarnings(client: Client, { objects }: Conversion): Promise<readonly string[]> {
+  const asking = objects.filter(({ metadata: { annotations } }) =>
+    (annotations?.[comeBackSetting] ?? 'never') !== 'never' && annotations?.[oneLineSetting] !== 'true')
+  if (asking.length === 0) return []
+  const listed = await client.resource(nodes).list({}).catch(ifOutOfReach(undefined))
+  const server = lonePublicMachine(listed?.items ?? [])
+  if (server === undefined) return []
+  const warning = oneLineWarning(server, '`come_back_behind_one_line: true`')
+  return asking.map(({ metadata }) => `warning: volume ${metadata.name}: come_back_after ${warning}`)
 }
 
 /** Whether the cluster is from before `shoal deploy`, or another Kubernetes. That it takes no images is the sign. */

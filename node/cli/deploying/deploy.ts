@@ -18,7 +18,7 @@ import { type CliContext, type FlagLists, type Flags, integerFlag } from '../ver
 import { whyLines } from '../why/lines.ts'
 import { addressesOf, notesOf } from './addresses.ts'
 import { sendImages } from './building.ts'
-import { checkAnnotations, checkHosts, isOlderCluster, lostAnnotations } from './checks.ts'
+import { checkAnnotations, checkHosts, comeBackWarnings, isOlderCluster, lostAnnotations } from './checks.ts'
 import { type Connection, withConnection } from './connection.ts'
 import { readEntrances } from './entrances.ts'
 import { hostFlagsIn, hostFlagsText, withHostFlags } from './host-flags.ts'
@@ -125,6 +125,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   const unbuilt = convert(project, converting)
   warn(context, unbuilt)
   if (await isOlderCluster(client, namespace)) context.err(olderClusterWarning)
+  for (const warning of await comeBackWarnings(client, unbuilt)) context.err(warning)
   await checkHosts(client, unbuilt)
   checkAnnotations(unbuilt, live)
   if (!await mayReplace(run, unbuilt, live)) return 1

@@ -1,4 +1,5 @@
 // The verbs that look at a cluster and change who belongs to it.
+import { cutOffWarning } from '../../objects/volumes/fencing.ts'
 import type { BackupStatus, ClusterStatus, PeerStatus, RemovalView } from '../../base/control.ts'
 import { fewMachines } from '../../base/many.ts'
 import { pathWords, roundTripWords } from '../../base/path-words.ts'
@@ -162,6 +163,7 @@ export const peerRemoveVerb: Verb = {
     const view = await askDaemon<RemovalView | null | undefined>(context, flags, { method: 'DELETE', path })
     const { rotates, ended } = view ?? { rotates: false, ended: [] }
     context.out(`${name} is removed`)
+    context.err(`${cutOffWarning(name)} That data is set aside when a claim goes on from a copy.`)
     if (rotates) {
       context.out('The cluster replaces the keys that are on its disk.')
       await sayMadeAnew(context, flags)

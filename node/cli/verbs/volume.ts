@@ -1,5 +1,6 @@
 // The verbs about volumes: which claims have their data where, and giving up a volume whose peer is gone for good, so that the
 // claim is made anew, empty, elsewhere. It shows what is lost and asks; the cluster's controllers do it.
+import { cutOffWarning } from '../../objects/volumes/fencing.ts'
 import type { ListedVolume, SetAsideSummary } from '../../objects/volumes/replacing/reports.ts'
 import { confirmed } from '../confirming.ts'
 import { requestRefused } from '../errors.ts'
@@ -75,6 +76,7 @@ export const volumeAbandonVerb: Verb = {
     // Whatever is wrong with it, the daemon says.
     if (volume !== undefined && volume.peer !== '' && (volume.peerState !== 'alive' || flags['force'] === true)) {
       for (const line of describeLoss(volume)) context.out(line)
+      if (volume.peerState !== 'alive') context.err(cutOffWarning(volume.peer))
       if (!(await confirmed(flags, 'volume abandon', claim))) {
         context.out('Nothing was done.')
         return 1

@@ -91,7 +91,7 @@ function troubleOf(record: PeerRecord, node: Node | undefined, input: StatusInpu
   if (record.name === input.self && record.role !== 'guest' && input.engine?.mayVote === false) return 'its log was damaged: it does not vote until it has caught up'
   const clockAheadMs = input.wrongClocks.get(record.peer)
   if (clockAheadMs !== undefined) return `its clock is ${offInWords(clockAheadMs)}`
-  if (record.name === input.self && record.role !== 'witness' && !input.leased) return 'it has no lease of a majority: Pods that must be unique do not run on it'
+  if (record.name === input.self && record.role !== 'witness' && !input.leased) return 'it has no lease of a majority: Pods that need one do not run on it'
   if (input.engine?.leftBehind?.includes(record.peer) === true) return 'it does not keep up: writes do not wait for it, and are on the leader alone until it has them'
   const copy = input.copyOf(record.peer)
   if (copy !== undefined) return `another machine (${copy.refused}) showed the key of this one (${outerHost(record, copy.kept)}) and was refused`

@@ -1,5 +1,7 @@
 // Reads the top-level `volumes`, `networks`, `configs` and `secrets` that the services use, and the files that they bind.
-import { bucketSetting, comeBackSetting, copiesSetting, everySetting, settingRefusal } from '../../objects/volumes/copies/settings.ts'
+import {
+  bucketSetting, comeBackSetting, copiesSetting, everySetting, fencingSetting, oneLineSetting, settingRefusal,
+} from '../../objects/volumes/copies/settings.ts'
 import { readBound } from './disk.ts'
 import type { Field } from './field.ts'
 import { maxBoundBytes } from './limits.ts'
@@ -27,6 +29,8 @@ const copyKeys: readonly (readonly [key: string, setting: string, read: (field: 
   ['copy_every', everySetting, (field) => inOneUnit(field.text() ?? '')],
   ['copy_to_bucket', bucketSetting, (field) => field.flag()?.toString()],
   ['come_back_after', comeBackSetting, (field) => inOneUnit(field.text() ?? '')],
+  ['come_back_behind_one_line', oneLineSetting, (field) => field.flag()?.toString()],
+  ['fencing', fencingSetting, (field) => field.flag()?.toString()],
 ]
 
 function copySettingsOf(extension: Field): Volume['copySettings'] {

@@ -43,5 +43,16 @@ export function lonePublicMachine(nodes: readonly Node[]): string | undefined {
 
 /** Why the volumes of that machine stay on it, for people. */
 export function oneLineReason(server: string): string {
-  return `${server} is the only public machine, and machines behind one line cannot tell whether it or their line is down`
+  return `${server} is the only public machine, and machines behind one line cannot tell if it or their line is down`
+}
+
+/** What people are told of a setting that this rule overrides. `override` is how they would write `oneLineSetting`. */
+export function oneLineWarning(server: string, override: string): string {
+  const remedy = `Use \`shoal volume recover\` if it is lost, or set ${override} and lose recent writes when the line drops`
+  return `has no effect for a volume on ${server}: ${oneLineReason(server)}. ${remedy}`
+}
+
+/** What people are told who go on without a machine. */
+export function cutOffWarning(machine: string): string {
+  return `If ${machine} is only cut off, its Pods may still be writing to their volumes there: switch it off if you can.`
 }

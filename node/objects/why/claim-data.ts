@@ -64,10 +64,10 @@ export function volumeRows(world: World): ReadonlyMap<string, VolumeRow> {
   return new Map(statuses.map((status) => [status.claim, { ...status, complaint: copyComplaint(status.copy) }]))
 }
 
-function startsOf(claim: PersistentVolumeClaim, volume: PersistentVolume, world: World): Pick<ClaimData, 'copies' | 'setAside'> {
+function startsOf(claim: PersistentVolumeClaim, volume: PersistentVolume, world: World, isPeerGone: boolean): Pick<ClaimData, 'copies' | 'setAside'> {
   const volumes = world.list(kinds.volumes) ?? [volume]
   const start = (choice: Choice, source: string, at: string): Pick<Start, 'source' | 'at' | 'age' | 'warning' | 'patch'> =>
-    ({ source, at, age: ageWords(at, world.nowMs), warning: choiceWords(choice, volume, world.nowMs).join(' '), patch: requestPatch(claim, source) })
+    ({ source, at, age: ageWords(at, world.nowMs), warning: choiceWords(choice, volume, world.nowMs, isPeerGone).join(' '), patch: requestPatch(claim, source) })
   const copies = claimInstants(claim, volumes).map((instant) => ({
     ...start({ kind: 'copy', instant }, instant.id, instant.at),
     bytes: instant.bytes, where: holdersWords(instant), isDamaged: instant.isDamaged, isEarlier: instant.volume !== volume.metadata.name,
@@ -87,10 +87,11 @@ export function claimDataOf(namespace: string, name: string, world: World): Clai
   if (volume === undefined) return world.get(kinds.volumes, '', claim.spec?.volumeName ?? '') === 'hidden' ? 'hidden' : undefined
   const status = statusOf(volume, world)
   const node = world.get(kinds.nodes, '', status.peer)
+  const isPeerGone = node === 'missing' || (node !== 'hidden' && isUnreachable(node))
   return {
     ...status,
-    ...startsOf(claim, volume, world),
-    isPeerGone: node === 'missing' || (node !== 'hidden' && isUnreachable(node)),
+    ...startsOf(claim, volume, world, isPeerGone),
+    isPeerGone,
     progress: progressOf(claim),
     move: requestPatch(claim, current),
     cancel: requestOf(claim) === undefined ? undefined : { metadata: { uid: claim.metadata.uid, annotations: notAsking } },

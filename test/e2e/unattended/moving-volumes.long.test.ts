@@ -4,6 +4,7 @@ import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../node/objects/generated/core-v1.ts'
+import { isUnfenced } from '../../../node/objects/volumes/fencing.ts'
 import { TestCluster } from '../../support/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
@@ -118,6 +119,7 @@ describe('e2e / unattended / volumes that move and come back', function () {
     if ((await running('kept')).spec?.nodeName !== 'peer-3') await shoal('volume', 'move', 'default/kept', '--to', 'peer-3')
     await cluster.kubectl.ok(['annotate', 'pvc', 'kept', 'shoal.dev/come-back-after=10s'])
     const [before, old] = [await running('kept'), await volumeOf('kept')]
+    await eventually('its Pod is fenced', async () => !isUnfenced(await cluster.get<PersistentVolume>('pv', old)), patienceMs)
     await copyAfter('kept', Date.now())
     await cluster.local.setLink('peer-3', false)
     await cluster.inside('peer-3', 'touch', `/var/lib/shoal/volumes/${old}/newer`)

@@ -1,15 +1,17 @@
 // Checks the settings for the copies of volumes where they are written: in a claim, in the claim templates of a StatefulSet, in a class.
 // Wrong ones are refused, and those that would have no effect are warned of. What an object had before is left alone.
 import { authorize } from '../../../identity/rbac.ts'
-import { objectIn, objectsIn, stringIn } from '../../../objects/access.ts'
+import { objectsIn, stringIn } from '../../../objects/access.ts'
 import type { JsonObject } from '../../../objects/json.ts'
-import { ownProvisioner } from '../../../objects/volumes/classes.ts'
+import { onPeerLossAnnotation, ownProvisioner } from '../../../objects/volumes/classes.ts'
 import { bucketHolder, copiesNamespace, placeSecretOf } from '../../../objects/volumes/copies/names.ts'
 import {
-  bucketSetting, copiesLevel, copiesSetting, hookContainerSetting, hookSetting, settingNames, settingRefusal, settingsIn, type WrittenSettings,
+  bucketSetting, comeBackSetting, copiesLevel, copiesSetting, fencingSetting, hookContainerSetting, hookSetting,
+  oneLineSetting, settingNames, settingRefusal, settingsIn, type WrittenSettings,
 } from '../../../objects/volumes/copies/settings.ts'
 import { forbidden, invalid } from '../../status.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from '../types.ts'
+import { oneLineWarningIn, textsIn } from './one-line.ts'
 
 /** A map of an object that may have settings. */
 interface Place {
@@ -17,11 +19,6 @@ interface Place {
   readonly said: WrittenSettings
   /** The class that they are for; undefined if it is not known yet. */
   readonly storageClass: (world: AdmissionWorld) => JsonObject | undefined
-}
-
-function textsIn(object: JsonObject | undefined, ...path: readonly string[]): WrittenSettings {
-  const map = objectIn(object, ...path)
-  return Object.fromEntries(Object.keys(map).map((name) => [name, stringIn(map, name)]))
 }
 
 const claimPlace = (claim: JsonObject, path: string): Place => ({
@@ -43,7 +40,7 @@ const placesByKind: ReadonlyMap<string, (object: JsonObject) => readonly Place[]
 const placesOf = ({ definition }: AdmissionRequest): ((object: JsonObject) => readonly Place[]) | undefined => placesByKind.get(`${definition.group}/${definition.resource}`)
 
 /** Names that were most likely meant for a setting. */
-const isLikeSetting = (name: string): boolean => /^shoal\.dev\/(cop[yi]|come-?back|before-)/i.test(name)
+const isLikeSetting = (name: string): boolean => /^shoal\.dev\/(cop[yi]|come-?back|before-|fenc)/i.test(name)
 
 function refusalOf(name: string, text: string, world: AdmissionWorld): string | undefined {
   if (!settingNames.includes(name)) return `is no setting of copies, which are: ${settingNames.join(', ')}`
@@ -51,9 +48,27 @@ function refusalOf(name: string, text: string, world: AdmissionWorld): string | 
   return settingRefusal(name, text)
 }
 
+/** What the place says, over what its class says. */
+function effectiveIn({ said, storageClass }: Place, world: AdmissionWorld): WrittenSettings {
+  const found = storageClass(world)
+  return { ...textsIn(found, 'parameters'), ...textsIn(found, 'metadata', 'annotations'), ...said }
+}
+
+/** Of the settings that say whether a volume leaves its machine by itself. */
+function leavingWarningOf(name: string, place: Place, world: AdmissionWorld): string | undefined {
+  const all = effectiveIn(place, world)
+  const comesBack = (all[comeBackSetting] ?? 'never') !== 'never'
+  const leaves = comesBack || all[onPeerLossAnnotation] === 'recreate'
+  const isOverridden = all[oneLineSetting] === 'true'
+  if (name === fencingSetting && all[name] === 'false' && leaves) return 'has no effect on Pods that may start elsewhere'
+  if (name === oneLineSetting && isOverridden && !leaves) return `has no effect without ${comeBackSetting}`
+  const asksToLeave = name === comeBackSetting ? comesBack : name === onPeerLossAnnotation && all[name] === 'recreate'
+  return asksToLeave && !isOverridden ? oneLineWarningIn(world) : undefined
+}
+
 function warningOf(name: string, { said, storageClass }: Place, world: AdmissionWorld): string | undefined {
   const found = storageClass(world)
-  if (found === undefined) return undefined
+  if (found === undefined || [fencingSetting, oneLineSetting, onPeerLossAnnotation].includes(name)) return undefined
   if (stringIn(found, 'provisioner') !== ownProvisioner) return `has no effect: only volumes of ${ownProvisioner} have copies`
   const settings = settingsIn(textsIn(found, 'parameters'), textsIn(found, 'metadata', 'annotations'), said)
   // Backups and moves take copies of any volume, and run its hook.
@@ -76,17 +91,17 @@ export const copySettings: AdmissionPlugin = {
     const { definition, name: objectName, object, old, warn } = request
     const before = old === undefined ? [] : placesOf(request)?.(old) ?? []
     const written = (placesOf(request)?.(object) ?? []).flatMap((place, index) => Object.entries(place.said)
-      .filter(([name, text]) => isLikeSetting(name) && before[index]?.said[name] !== text)
+      .filter(([name, text]) => (isLikeSetting(name) || name === onPeerLossAnnotation) && before[index]?.said[name] !== text)
       .map(([name, text = '']) => ({ place, name, text, field: `${place.field}[${name}]` })))
     const causes = written.flatMap(({ name, text, field }) => {
-      const why = refusalOf(name, text, world)
+      const why = isLikeSetting(name) ? refusalOf(name, text, world) : undefined
       return why === undefined ? [] : [{ type: 'FieldValueInvalid' as const, field, detail: `Invalid value: ${JSON.stringify(text.slice(0, 100))}: ${why}` }]
     })
     if (causes.length > 0) throw invalid(definition, objectName, causes)
     const setsHook = definition.resource === 'persistentvolumeclaims' && written.some(({ name }) => name === hookSetting || name === hookContainerSetting)
     if (setsHook && !mayExec(request, world)) throw forbidden(definition, objectName, `${hookSetting} runs a command in Pods, which needs the right to create pods/exec`)
     for (const { place, name, field } of written) {
-      const why = warningOf(name, place, world)
+      const why = warningOf(name, place, world) ?? leavingWarningOf(name, place, world)
       if (why !== undefined) warn(`${field} ${why}`)
     }
     return object

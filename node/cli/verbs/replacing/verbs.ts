@@ -54,7 +54,7 @@ const volumeRecoverVerb: Verb = {
     const from = typeof flags['from'] === 'string' ? flags['from'] : undefined
     const choice = choiceOf(report.claim, report.volumes, from ?? newest)
     if (choice === undefined) throw noSuchCopy.make({ claim, source: from })
-    const lines = [claimWords(report), ...choiceWords(choice, report.volume, report.nowMs), ...podWarnings([report])]
+    const lines = [claimWords(report), ...choiceWords(choice, report.volume, report.nowMs, report.peerState !== 'alive'), ...podWarnings([report])]
     const wishes = [wishOf(report, choice)]
     // Its Pod cannot start while another of its claims waits for the same peer.
     for (const sibling of report.peerState === 'alive' ? [] : await siblingsOf(context, flags, report)) {

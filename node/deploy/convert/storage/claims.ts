@@ -1,6 +1,6 @@
 // Named and anonymous volumes, and paths of the machines. Data lies in PersistentVolumeClaims, which outlive every Pod.
 import { required } from '../../../../protocol/base/assert.ts'
-import { bucketSetting, comeBackSetting, copiesSetting, everySetting, settingsIn } from '../../../objects/volumes/copies/settings.ts'
+import { comeBackSetting, everySetting, oneLineSetting, settingsIn } from '../../../objects/volumes/copies/settings.ts'
 import type { Mount, Origin, Service, Volume } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
 import { objectName, quantityOf } from '../names.ts'
@@ -63,14 +63,17 @@ function checkCopies(volume: Volume, { findings, namespace }: Converting): void 
   const { copySettings, external, driverOptions, storageClass } = volume
   const isSaid = (setting: string): boolean => copySettings[setting] !== undefined
   const origin = volume.at('x-shoal')
-  if (![copiesSetting, everySetting, bucketSetting, comeBackSetting].some(isSaid)) return
+  const annotations = Object.entries(copySettings).map(([name, value]) => `${name}=${value}`)
+  if (annotations.length === 0) return
   if (external) {
-    const command = `kubectl annotate pvc -n ${namespace} ${objectName(volume.name)} ${copiesSetting}=2`
-    findings.refuse(origin, `an external volume is not the project's to change; ask for its copies on its claim: ${command}`)
+    const command = `kubectl annotate pvc -n ${namespace} ${objectName(volume.name)} ${annotations.join(' ')}`
+    findings.refuse(origin, `an external volume is not the project's to change; ask for this on its claim: ${command}`)
   } else if (Object.keys(driverOptions).length > 0) {
     findings.refuse(origin, 'only volumes that Shoal makes get copies; remove driver_opts, or these keys')
   } else if (storageClass === undefined && settingsIn(copySettings) === undefined && [everySetting, comeBackSetting].some(isSaid)) {
     findings.warn(origin, 'has no effect unless the volume has copies: add `copies: 2`')
+  } else if (storageClass === undefined && copySettings[oneLineSetting] === 'true' && !isSaid(comeBackSetting)) {
+    findings.warn(origin, 'come_back_behind_one_line has no effect without come_back_after')
   }
 }
 

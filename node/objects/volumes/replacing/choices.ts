@@ -4,6 +4,7 @@ import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/co
 import { shortDuration, timeMs } from '../../times.ts'
 import { type Copy, ownCopiesOf, sourcesOf } from '../copies/copies.ts'
 import { holderWords, keyOfRepository } from '../copies/names.ts'
+import { cutOffWarning, isUnfenced } from '../fencing.ts'
 import { homeOf } from '../matching.ts'
 import { isSetAside, setAside } from './annotations.ts'
 import { newest } from './request.ts'
@@ -77,8 +78,9 @@ export function ageWords(at: string, nowMs: number): string {
 }
 
 /** What people are told before they come back with this, in place of `volume`: sentences. */
-export function choiceWords(choice: Choice, volume: PersistentVolume, nowMs: number): readonly string[] {
-  const kept = `The present volume on ${homeOf(volume)} is set aside, not deleted.`
+export function choiceWords(choice: Choice, volume: PersistentVolume, nowMs: number, isPeerGone = false): readonly string[] {
+  const mayWrite = isPeerGone && isUnfenced(volume) ? ` ${cutOffWarning(homeOf(volume) ?? '')}` : ''
+  const kept = `The present volume on ${homeOf(volume)} is set aside, not deleted.${mayWrite}`
   if (choice.kind === 'set aside') {
     const { volume: back } = choice
     return [`The volume ${back.metadata.name} on ${homeOf(back)} was set aside ${ageWords(setAsideAt(back), nowMs)} ago. The Pods go on with it as it was then.`, kept]

@@ -4,9 +4,10 @@ import { execFileSync, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { runCli } from '../../../../node/cli/program.ts'
-import { events, ingresses, persistentVolumeClaims, services } from '../../../../node/client/resource-types.ts'
+import { events, ingresses, nodes, persistentVolumeClaims, services } from '../../../../node/client/resource-types.ts'
 import { TestCommand } from '../../../support/command.ts'
 import { DeployBench } from '../../../support/deploy-bench.ts'
+import { onInternet } from '../../../support/volume-fixtures.ts'
 
 const launcher = join(import.meta.dirname, '../../../../shoal')
 
@@ -67,6 +68,20 @@ describe('cli / deploying / deploy', function () {
     equal(status, 0, err)
     await shoal('undeploy', bench.namespace, '--volumes', '--yes')
     deepEqual(await bench.keys(), ['persistentvolumeclaim/theirs'])
+  })
+
+  it('says that a volume does not leave the only public machine by itself, unless the file insists', async () => {
+    const deploy = (more: string) => shoal('deploy', '-f', bench.write('compose.yaml', `
+      services: { db: { image: one, volumes: ["data:/data"] } }
+      volumes: { data: { x-shoal: { copies: 1, come_back_after: 10m, ${more} } } }`))
+    await bench.client.resource(nodes).create(onInternet({ metadata: { name: 'server' }, spec: { unschedulable: true } }))
+    const warned = await deploy('')
+    const insisted = await deploy('come_back_behind_one_line: true, fencing: true')
+    await bench.client.resource(nodes).delete('server', undefined)
+    match(warned.err, /warning: volume data: come_back_after has no effect for a volume on server/)
+    ok(!insisted.err.includes('has no effect'), insisted.err)
+    const { annotations } = (await bench.client.resource(persistentVolumeClaims).get('data', bench.namespace)).metadata
+    deepEqual([annotations?.['shoal.dev/come-back-behind-one-line'], annotations?.['shoal.dev/fencing']], ['true', 'true'])
   })
 
   it('keeps the annotations of an Ingress, and moves no host away from them', async () => {

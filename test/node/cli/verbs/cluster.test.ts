@@ -84,7 +84,7 @@ describe('cli / verbs / cluster', () => {
     })
     deepEqual((await command.ask('leave')).out, ['this peer has left the cluster'])
     deepEqual((await command.ask('peer', 'remove', 'a/b')).out, ['a/b is removed', 'If its disk may come into other hands, replace the keys that are on it: shoal keys rotate'])
-    await command.ask('peer', 'remove', 'b', '--force')
+    match((await command.ask('peer', 'remove', 'b', '--force')).err.join(), /If b is only cut off, its Pods may still be writing/)
     deepEqual(asked, ['leave', 'remove a/b null', 'remove b true'])
   })
 

@@ -55,7 +55,7 @@ describe('daemon / status', () => {
     const troubles = (more: Partial<StatusInput>): readonly (readonly [string, string])[] =>
       clusterStatus({ ...input, ...more }).peers.flatMap((peer) => (peer.trouble === undefined ? [] : [[peer.name, peer.trouble] as const]))
     deepEqual(troubles({}), [])
-    deepEqual(troubles({ leased: false }), [['alpha', 'it has no lease of a majority: Pods that must be unique do not run on it']])
+    deepEqual(troubles({ leased: false }), [['alpha', 'it has no lease of a majority: Pods that need one do not run on it']])
     const joinedAnew = new Map([['b', 0]])
     deepEqual(troubles({ joinedAnew }), [['beta', 'its log was lost: at 1970-01-01T00:00:00Z it joined anew under a new id']])
     deepEqual(troubles({ joinedAnew, nowMs: 25 * 3_600_000 }), [])
@@ -79,7 +79,7 @@ describe('daemon / status', () => {
     deepEqual(of('alpha'), seen)
     const told = clusterStatus({ ...guest, self: 'gast' }).peers.map(({ role }) => role)
     deepEqual(told, ['leader', 'peer', 'guest', 'peer', 'peer', 'witness'])
-    deepEqual(of('gast'), { ...seen, pid: 77, trouble: 'it has no lease of a majority: Pods that must be unique do not run on it' })
+    deepEqual(of('gast'), { ...seen, pid: 77, trouble: 'it has no lease of a majority: Pods that need one do not run on it' })
   })
 
   it('knows no leader and no lag before the engine has spoken', () => {

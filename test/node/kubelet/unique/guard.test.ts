@@ -4,8 +4,9 @@ import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
+import { grantedTie, isTied, tieAnnotation } from '../../../../node/objects/pods/tie.ts'
 import { claimAnnotation } from '../../../../node/kubelet/unique/guard.ts'
-import { leaseStartMarginMs } from '../../../../node/kubelet/limits.ts'
+import { leaseStartMarginMs, uniqueGraceMs } from '../../../../node/kubelet/limits.ts'
 import { readMachine } from '../../../../node/kubelet/machine.ts'
 import { KubeletBench } from '../../../support/kubelet-bench.ts'
 import { settle } from '../../../support/fake-api.ts'
@@ -149,6 +150,80 @@ describe('kubelet / unique / guard', () => {
     await endLease()
     await waits('one')
     ok((await bench.pod('many'))?.status?.containerStatuses?.[0]?.state?.waiting?.reason !== 'NoLease')
+  })
+
+  it('gives containers their grace until the lease allows no more', async () => {
+    await create('db-0')
+    await create('db-1', {}, { terminationGracePeriodSeconds: 1 })
+    for (const name of ['db-0', 'db-1']) await bench.ready(name)
+    const asked: number[] = []
+    const stop = bench.runtime.stopContainer.bind(bench.runtime)
+    bench.runtime.stopContainer = (id, seconds) => {
+      asked.push(seconds)
+      return seconds < 2 ? stop(id, seconds) : new Promise(() => undefined)
+    }
+    await endLease()
+    bench.clock.advance(bench.lease.untilMs() + uniqueGraceMs - 1 - bench.clock.bootMs())
+    await settle(10)
+    deepEqual(asked.toSorted((a, b) => a - b), [1, 2])
+    bench.clock.advance(1)
+    await settle(10)
+    deepEqual(running(), [])
+  })
+
+  describe('a tied Pod', () => {
+    let tie: string
+    let noted: string
+    const annotate = (value: string): Promise<unknown> => {
+      const body = { metadata: { annotations: { [tieAnnotation]: value } } }
+      return bench.api.send({ method: 'PATCH', path: `${path}/db-0`, body, contentType: 'application/merge-patch+json' })
+    }
+    const confirmed = () => bench.until('the confirmation', 'db-0', (pod) => pod !== undefined && !isTied(pod))
+    const stops = (): readonly string[] => bench.runtime.calls.filter((call) => call.startsWith('stopContainer'))
+
+    beforeEach(async () => {
+      const pod = await create('db-0')
+      await bench.ready('db-0')
+      tie = grantedTie(pod)
+      noted = warden('pods', pod.metadata.uid ?? '')
+      await annotate(tie)
+      await bench.until('the warden forgets it', 'db-0', () => !existsSync(noted))
+      renew()
+    })
+
+    it('runs on and starts again without a lease, a claim or the warden', async () => {
+      const claimed = (await bench.pod('db-0'))?.metadata.annotations?.[claimAnnotation]
+      await endLease()
+      await bench.restart()
+      deepEqual([running(), stops()], [['main'], []])
+      bench.runtime.endContainer('main', 1)
+      await bench.until('it starts again', 'db-0', () => running().length === 1)
+      deepEqual([existsSync(noted), (await bench.pod('db-0'))?.metadata.annotations?.[claimAnnotation]], [false, claimed])
+    })
+
+    it('is fenced only under a lease, and without a restart', async () => {
+      await endLease()
+      await annotate(`${tie} revoked`)
+      await settle(50)
+      equal((await bench.pod('db-0'))?.metadata.annotations?.[tieAnnotation], `${tie} revoked`)
+      renew()
+      await confirmed()
+      deepEqual([existsSync(noted), stops()], [true, []])
+      await endLease()
+      deepEqual(running(), [])
+    })
+
+    it('stays fenced when a new daemon finds a state from before the confirmation', async () => {
+      await annotate(`${tie} revoked`)
+      await confirmed()
+      await endLease()
+      await bench.restart(async () => {
+        await annotate(tie)
+        bench.api.change(`${path}/db-0`, (old: Pod) => ({ ...old, status: { phase: 'Running' } }))
+      })
+      await waits('db-0')
+      deepEqual(running(), [])
+    })
   })
 
   it('a peer that was removed ends all its Pods and starts none', async () => {

@@ -1,13 +1,14 @@
 // Settings of copies as people write them, and what a guest may read and write of the copies of volumes.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { createClient } from '../../../../../node/client/client.ts'
-import { persistentVolumeClaims, persistentVolumes, secrets } from '../../../../../node/client/resource-types.ts'
+import { nodes, persistentVolumeClaims, persistentVolumes, secrets } from '../../../../../node/client/resource-types.ts'
 import type { JsonObject } from '../../../../../node/objects/json.ts'
 import { fillingFrom } from '../../../../../node/objects/volumes/copies/copies.ts'
 import { keySecretName } from '../../../../../node/objects/volumes/copies/names.ts'
 import { ApiFixture } from '../../../../support/api-fixture.ts'
 import { write, type Written } from '../../../../support/api-writes.ts'
 import { type CopiedFields, copiedVolume, makeAssignment, makeSnapshot, testKey } from '../../../../support/copies/fixtures.ts'
+import { onInternet } from '../../../../support/volume-fixtures.ts'
 
 const claims = '/api/v1/namespaces/default/persistentvolumeclaims'
 const classes = '/apis/storage.k8s.io/v1/storageclasses'
@@ -45,6 +46,26 @@ describe('apiserver / admission / volumes', () => {
     match((await claim({ 'shoal.dev/copies': '1' }, 'nas')).warnings.join(), /only volumes of shoal.dev\/local-path have copies/)
     match((await claim({ 'shoal.dev/come-back-after': '10m' })).warnings.join(), /has no effect without shoal.dev\/copies/)
     match((await claim({ 'shoal.dev/copy-to-bucket': 'true' })).warnings.join(), /until the cluster makes backups on a schedule/)
+  })
+
+  it('checks the request for fencing, which needs no copies', async () => {
+    const { code, warnings } = await claim({ 'shoal.dev/fencing': 'true' })
+    deepEqual([code, warnings], [201, []])
+    match((await claim({ 'shoal.dev/fencing': 'yes' })).message, /must be true or false/)
+    match((await claim({ 'shoal.dev/fenced': 'true' })).message, /is no setting .*shoal.dev\/fencing/)
+  })
+
+  it('warns that a volume does not leave the only public machine by itself', async () => {
+    const comesBack = { 'shoal.dev/copies': '1', 'shoal.dev/come-back-after': '10m' }
+    const override = { 'shoal.dev/come-back-behind-one-line': 'true' }
+    deepEqual((await claim(comesBack)).warnings, [])
+    await createClient(api.transport()).resource(nodes).create(onInternet({ metadata: { name: 'server' } }))
+    match((await claim(comesBack)).warnings.join(), /no effect for a volume on server.*come-back-behind-one-line=true/)
+    deepEqual((await claim({ ...comesBack, ...override })).warnings, [])
+    match((await claim(override)).warnings.join(), /no effect without shoal.dev\/come-back-after/)
+    const metadata = { name: 'anew', annotations: { 'shoal.dev/on-peer-loss': 'recreate' } }
+    const { warnings } = await write(api, 'POST', classes, { metadata, provisioner: 'shoal.dev/local-path' })
+    match(warnings.join(), /no effect for a volume on server/)
   })
 
   it('refuses them while a peer runs an older version', async () => {
