@@ -54,9 +54,25 @@ export function decide(pod: Pod, cluster: ClusterState, plugins: readonly Plugin
       preemptible: rejected.filter((one) => one.rejection.preemptionHelps).map((one) => one.node),
     }
   }
-  const totals = totalsOf(feasible, prepared, cluster.nodes, isSampled)
+  const candidates = shortlisted(feasible, prepared, cluster.nodes)
+  const best = withHighest(candidates, totalsOf(candidates, prepared, cluster.nodes, isSampled))
+  return { kind: 'node', name: random.pick(best).node.metadata.name ?? '' }
+}
+
+function withHighest(candidates: readonly NodeState[], totals: readonly number[]): readonly NodeState[] {
   const highest = Math.max(...totals)
-  return { kind: 'node', name: random.pick(feasible.filter((_, number) => totals[number] === highest)).node.metadata.name ?? '' }
+  return candidates.filter((_, number) => totals[number] === highest)
+}
+
+/** The feasible nodes that the plugins' shortlists keep, of those that best meet what users have asked for. */
+function shortlisted(
+  feasible: readonly NodeState[], prepared: readonly Prepared[], nodes: readonly NodeState[],
+): readonly NodeState[] {
+  const shortlists = prepared.flatMap(({ verdict }) => verdict.shortlist ?? [])
+  if (shortlists.length === 0) return feasible
+  const explicit = prepared.filter(({ verdict }) => verdict.isExplicit === true)
+  const wanted = withHighest(feasible, totalsOf(feasible, explicit, nodes, false))
+  return shortlists.reduce((left, shortlist) => shortlist(left, nodes), wanted)
 }
 
 /** Lets every plugin read the Pod: once for a decision, and once more to find out who must make room for it. */

@@ -30,3 +30,17 @@ export const progressEveryMs = 1_000
 export const volumeBindingTellMs = 30_000
 /** Longest such wait; then the Pod gives up its place and is tried again. */
 export const volumeBindingMostMs = 600_000
+
+/** How long a node must have been available before a displaced Pod returns. Doubles with each return of that workload. */
+export const returnStableMs = 60_000
+export const returnStableMostMs = 3_600_000
+/** Returns of a workload are forgotten this long after the last one. */
+export const returnMemoryMs = 2 * returnStableMostMs
+/** How often displaced Pods are looked at. */
+export const returnLookEveryMs = 5_000
+/** A return is given up if the new Pod has no better node after this time, as under a full quota. */
+export const returnPlacingMostMs = 30_000
+/** The new Pod is ready for at least this long before the old one ends, so that every proxy knows it. */
+export const returnReadySeconds = 5
+/** Workloads that wait for a look, and those that are looked at side by side. Further ones are queued later. */
+export const returnQueue = { capacity: 10_000, concurrency: 2, backoffBaseMs: 1_000, backoffMostMs: 30_000 }

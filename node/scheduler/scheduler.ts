@@ -1,6 +1,6 @@
 // Gives every Pod a node while this peer holds the work `scheduler`. Decisions are made one after another on one picture of
 // the cluster; bindings travel side by side. A Pod that no node can take is told why, in its condition and by an event.
-// It never moves a Pod that has a node.
+// It never moves a Pod that has a node; projects/returner.ts has displaced ones replaced.
 import type { Random } from '../../protocol/base/random.ts'
 import { type Clock, every, timestamp, type Timer } from '../base/clock.ts'
 import { HeldWork } from '../base/held-work.ts'
@@ -34,10 +34,13 @@ import { attemptSeconds, decisionSeconds, pendingPods, scheduleAttempts, schedul
 import { placeVolumes } from './placing/placer.ts'
 import { plugins } from './plugins/registry.ts'
 import { ineligible, planPreemption, type Preemption, preemptionReason } from './preemption.ts'
+import { marksOf } from './projects/marks.ts'
+import { Returner } from './projects/returner.ts'
+import { projectState } from './projects/state.ts'
 import { SchedulingQueue } from './queue.ts'
 import type { Taken } from './queue.ts'
 import { Snapshot, withNominated } from './snapshot.ts'
-import type { ClusterState } from './types.ts'
+import type { ClusterState, ProjectState } from './types.ts'
 import { VolumeBinder } from './volume-binder.ts'
 
 /** The name of the work in the assignment table. */
@@ -104,6 +107,7 @@ class Scheduler implements Term {
   /** Pods without a node for which others made room, by key. */
   readonly #nominated = new Map<string, Pod>()
   readonly #volumes: VolumeBinder
+  readonly #projects: ProjectState
   readonly #devices: DevicesOnDemand
   readonly #abort = new AbortController()
   readonly #ends: (() => void)[] = []
@@ -121,6 +125,7 @@ class Scheduler implements Term {
     this.#volumes = new VolumeBinder({
       client: this.#client, informers: this.#informers, clock: deps.clock, waits: () => this.#wake(), isLate: (pod, reason) => this.#tellOfVolumes(pod, reason),
     })
+    this.#projects = projectState(this.#informers)
     this.#devices = new DevicesOnDemand({
       ...deps, client: this.#client, informers: this.#informers, events: this.#events, signal: this.#abort.signal,
       changed: (concerns) => this.#queue.somethingChanged(concerns), waits: () => this.#wake(),
@@ -150,6 +155,7 @@ class Scheduler implements Term {
   async #begin(): Promise<void> {
     await this.#informers.whenSynced(this.#abort.signal)
     if (this.#abort.signal.aborted) return
+    const shared = { ...this.#deps, client: this.#client, informers: this.#informers, cluster: () => this.#cluster() }
     this.#ends.push(
       this.#informers.of(nodeType).onChange((change) => this.#nodeChanged(change)),
       this.#informers.of(podType).onChange((change) => this.#podChanged(change)),
@@ -158,7 +164,8 @@ class Scheduler implements Term {
         const claims = claimKeysOf(pod)
         return changed === undefined ? claims.length > 0 : claims.includes(changed)
       })),
-      placeVolumes({ ...this.#deps, client: this.#client, informers: this.#informers, cluster: () => this.#cluster() }),
+      placeVolumes(shared),
+      new Returner({ ...shared, events: this.#events, plugins }).start(),
     )
     this.#reportProgress()
     this.#beat = every(this.#deps.clock, progressEveryMs, () => this.#reportProgress())
@@ -252,7 +259,12 @@ class Scheduler implements Term {
 
   #cluster(): ClusterState {
     const namespaces = this.#informers.of(namespaceType).cache
-    return this.#snapshot.cluster({ namespaceLabels: (name) => namespaces.get(name)?.metadata.labels, suspects: this.#suspectNames(), volumes: this.#volumes.state })
+    return this.#snapshot.cluster({
+      namespaceLabels: (name) => namespaces.get(name)?.metadata.labels,
+      suspects: this.#suspectNames(),
+      volumes: this.#volumes.state,
+      projects: this.#projects,
+    })
   }
 
   #schedule(taken: Taken): void {
@@ -268,8 +280,9 @@ class Scheduler implements Term {
     const decision = decide(pod, cluster, plugins, random)
     metrics.histogram(decisionSeconds).observe({}, (clock.bootMs() - startedMs) / 1000)
     if (decision.kind === 'node') {
+      const marks = marksOf(pod, decision.name, cluster)
       this.#snapshot.assume(pod, decision.name)
-      this.#inBackground(this.#bind(taken, decision.name, startedMs, devices))
+      this.#inBackground(this.#bind(taken, decision.name, startedMs, devices, marks))
     } else {
       this.#count('unschedulable', startedMs)
       if (devices !== undefined) this.#inBackground(devices.release())
@@ -325,7 +338,10 @@ class Scheduler implements Term {
     this.#binding.add(tracked)
   }
 
-  async #bind({ key, pod, attempts, sinceMs }: Taken, nodeName: string, startedMs: number, devices: DeviceAttempt | undefined): Promise<void> {
+  async #bind(
+    { key, pod, attempts, sinceMs }: Taken, nodeName: string, startedMs: number, devices: DeviceAttempt | undefined,
+    annotations: Pod['metadata']['annotations'],
+  ): Promise<void> {
     const { name = '', namespace, uid } = pod.metadata
     try {
       const node = this.#informers.of(nodeType).cache.get(nodeName)
@@ -334,7 +350,7 @@ class Scheduler implements Term {
       if (node !== undefined && devices !== undefined) await devices.bind(node).finally(() => nominating)
       if (nominating !== undefined) await nominating
       if (node !== undefined) await this.#volumes.bind(pod, node, this.#abort.signal)
-      const body = { apiVersion: 'v1', kind: 'Binding', metadata: { name, namespace, uid }, target: { apiVersion: 'v1', kind: 'Node', name: nodeName } }
+      const body = { apiVersion: 'v1', kind: 'Binding', metadata: { name, namespace, uid, annotations }, target: { apiVersion: 'v1', kind: 'Node', name: nodeName } }
       await this.#client.resource(podType).post(name, namespace, 'binding', body)
       this.#count('scheduled', startedMs)
       this.#deps.metrics.histogram(schedulingSeconds).observe({ attempts: attempts < attemptsCounted ? String(attempts) : `${attemptsCounted}+` }, (this.#deps.clock.bootMs() - sinceMs) / 1000)

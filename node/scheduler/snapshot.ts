@@ -139,14 +139,14 @@ export class Snapshot {
   }
 
   /** The picture now, nodes in the order of their names. */
-  cluster({ namespaceLabels, suspects, volumes }: Surroundings): ClusterState {
+  cluster({ namespaceLabels, suspects, volumes, projects }: Surroundings): ClusterState {
     const nodes: NodeState[] = []
     this.#inOrder ??= [...this.#tallies].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, tally]) => tally)
     for (const tally of this.#inOrder) {
       const state = tally.state()
       if (state !== undefined) nodes.push(state)
     }
-    return { nodes, namespaceLabels, suspects, volumes }
+    return { nodes, namespaceLabels, suspects, volumes, projects }
   }
 
   #place(uid: string, nodeName: string | undefined, pod: Pod): void {

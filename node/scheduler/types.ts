@@ -1,6 +1,6 @@
 // What a scheduling plugin is: it reads a Pod once, looks at all nodes together, and then answers for single ones whether the
 // Pod may go there and how good that would be. Plugins are pure and know nothing of each other.
-import type { Node, Pod } from '../objects/generated/core-v1.ts'
+import type { Node, PersistentVolumeClaim, Pod } from '../objects/generated/core-v1.ts'
 import type { HostPort } from '../objects/pods/host-ports.ts'
 import type { Amounts } from '../objects/pods/requests.ts'
 import type { VolumeState } from './volumes.ts'
@@ -19,6 +19,13 @@ export interface NodeState {
   readonly hostPorts: readonly HostPort[]
 }
 
+/** What is known of projects, each by its namespace. */
+export interface ProjectState {
+  claimsIn(namespace: string): readonly PersistentVolumeClaim[]
+  /** Whether it has an Ingress, or is about to get one. */
+  hasHost(namespace: string): boolean
+}
+
 /** What is the same for a whole decision, whatever Pods would have to go for it. */
 export interface Surroundings {
   /** Labels of a namespace; for affinity terms that select namespaces. */
@@ -26,6 +33,7 @@ export interface Surroundings {
   /** Nodes that the membership suspects or knows to be dead. */
   readonly suspects: ReadonlySet<string>
   readonly volumes: VolumeState
+  readonly projects?: ProjectState | undefined
   /** Present if the Pod needs claims of devices: their verdict, and which of its extended resources a class of devices stands for. */
   readonly devices?: { readonly verdict: Verdict; provides(resource: string): boolean } | undefined
 }
@@ -57,6 +65,10 @@ export interface Verdict {
   readonly filter?: Look<Rejection | undefined>
   /** Any scale, see `scale`. Nobody asks before a node has passed the filters. */
   readonly score?: Scoring
+  /** The score is what a user has asked for, and no default of the cluster. */
+  readonly isExplicit?: boolean
+  /** Keeps at least one of the candidates. It counts for less than explicit scores, and for more than all others. */
+  readonly shortlist?: (candidates: readonly NodeState[], nodes: readonly NodeState[]) => readonly NodeState[]
   /** The Pod would like to be on particular nodes, which a sample would miss: all are compared. */
   readonly hasFavourites?: boolean
   /** How raw scores become 0..100 over the nodes that are left: as they are, the highest is 100, or the highest is 0. */

@@ -168,6 +168,7 @@ export class FakeApi implements Transport {
 
   #post(place: Place, body: Loose): unknown {
     if (place.subresource === 'binding') return this.#bind(place, body)
+    if (place.subresource === 'eviction') return this.#delete(place, body['deleteOptions'])
     return this.#create(place, body)
   }
 
@@ -192,7 +193,10 @@ export class FakeApi implements Transport {
     const condition = { type: 'PodScheduled', status: 'True', lastTransitionTime: timestamp(this.clock.wallMs()) }
     const status = (pod['status'] ?? {}) as { conditions?: { type: string }[] }
     const conditions = [...(status.conditions ?? []).filter((one) => one.type !== 'PodScheduled'), condition]
-    this.#store(place, key, { ...pod, spec: { ...spec, nodeName: target.name }, status: { ...status, conditions } }, 'MODIFIED')
+    const added = body.metadata['annotations']
+    const annotations = Object.assign({}, pod.metadata['annotations'], added)
+    const metadata = added === undefined ? pod.metadata : { ...pod.metadata, annotations }
+    this.#store(place, key, { ...pod, metadata, spec: { ...spec, nodeName: target.name }, status: { ...status, conditions } }, 'MODIFIED')
     return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 }
   }
 

@@ -18,7 +18,8 @@ export interface Bounds {
 }
 
 export const sizeOf = (set: ReplicaSet): number => set.spec?.replicas ?? 1
-const availableOf = (set: ReplicaSet): number => set.status?.availableReplicas ?? 0
+/** Pods beyond its size are about to end, so a rollout must not count on them. */
+const availableOf = (set: ReplicaSet): number => Math.min(set.status?.availableReplicas ?? 0, sizeOf(set))
 export const totalSize = (sets: readonly ReplicaSet[]): number => sets.reduce((sum, set) => sum + sizeOf(set), 0)
 
 const isRolling = (deployment: Deployment): boolean => (deployment.spec?.strategy?.type ?? 'RollingUpdate') === 'RollingUpdate'

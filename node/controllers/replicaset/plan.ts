@@ -7,6 +7,7 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import { containsLabels } from '../../objects/pods/label-match.ts'
 import { isPodActive, isPodAvailable, isPodReady, isPodTerminal, readySinceMs } from '../../objects/pods/lifecycle.ts'
 import { nameSuffix } from '../../objects/pods/fnv.ts'
+import { isReturning } from '../../objects/pods/projects.ts'
 import { podBurst, progressWait } from '../limits.ts'
 import { podsToDelete } from './ranking.ts'
 import { countsAsReplica, needlessRetained } from './retained.ts'
@@ -32,7 +33,9 @@ export function planReplicas(view: ReplicaSetView, isTaken: (name: string) => bo
   const needless = needlessRetained(replicaSet, pods, view.nowMs)
   if (needless.length > 0) return { kind: 'delete', pods: needless.slice(0, podBurst) }
   const active = pods.filter(countsAsReplica)
-  const missing = (replicaSet.spec?.replicas ?? 1) - active.length
+  const replicas = replicaSet.spec?.replicas ?? 1
+  const surge = replicas > 0 && active.some(isReturning) ? 1 : 0
+  const missing = replicas + surge - active.length
   if (missing > 0) return { kind: 'create', names: namesFor(view, Math.min(missing, podBurst), isTaken) }
   if (missing < 0) return { kind: 'delete', pods: podsToDelete(active, Math.min(-missing, podBurst), view.relatedPerNode, view.nowMs) }
   return { kind: 'none' }

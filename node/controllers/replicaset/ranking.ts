@@ -1,7 +1,7 @@
 // Which Pods of a ReplicaSet go first when there are too many. The order is that of the reference: the least useful Pod first.
 // Source: Kubernetes concepts, ReplicaSet, "Scaling a ReplicaSet"; annotation controller.kubernetes.io/pod-deletion-cost.
 import type { Pod } from '../../objects/generated/core-v1.ts'
-import { isPodReady, readySinceMs } from '../../objects/pods/lifecycle.ts'
+import { deletionCostAnnotation, isPodReady, readySinceMs } from '../../objects/pods/lifecycle.ts'
 import { isRetained } from '../../objects/pods/retention.ts'
 
 const phaseRank: { readonly [phase: string]: number } = { Pending: 0, Unknown: 1, Running: 2 }
@@ -46,6 +46,6 @@ function restarts(pod: Pod): number {
 }
 
 function deletionCost(pod: Pod): number {
-  const cost = Number(pod.metadata.annotations?.['controller.kubernetes.io/pod-deletion-cost'] ?? 0)
+  const cost = Number(pod.metadata.annotations?.[deletionCostAnnotation] ?? 0)
   return Number.isInteger(cost) ? cost : 0
 }

@@ -11,12 +11,7 @@ import type { ConfigMap, Namespace, PersistentVolumeClaim, Secret, Service } fro
 import type { Ingress, NetworkPolicy } from '../../objects/generated/networking-v1.ts'
 import type { Build, Dependency, Finding, Protocol } from '../compose/types.ts'
 
-/** On every object: the name of the project. */
-export const projectLabel = 'app.kubernetes.io/part-of'
-/** On every object: `shoal`. */
-export const managerLabel = 'app.kubernetes.io/managed-by'
-/** On the objects and Pods of one service: `Workload.name`. */
-export const serviceLabel = 'app.kubernetes.io/name'
+export { managerLabel, projectLabel, serviceLabel } from '../../objects/pods/projects.ts'
 
 /** What the command line and the cluster add to a project. */
 export interface ConvertOptions {

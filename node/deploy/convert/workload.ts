@@ -2,6 +2,7 @@
 import type { DaemonSetSpec, DeploymentSpec } from '../../objects/generated/apps-v1.ts'
 import type { JobSpec } from '../../objects/generated/batch-v1.ts'
 import type { PodTemplateSpec } from '../../objects/generated/core-v1.ts'
+import { surgeElsewhereAnnotation } from '../../objects/pods/projects.ts'
 import type { Converting } from './converting.ts'
 import { hashOf, objectName } from './names.ts'
 import { annotationsOf, podTemplate, type ServicePlan } from './pod.ts'
@@ -72,6 +73,12 @@ function following(template: PodTemplateSpec, others: readonly WorkloadObject[])
   return { ...template, metadata: { ...template.metadata, annotations } }
 }
 
+/** Whether a Deployment's old Pod stops first only because two cannot share a machine, as with a port of the machine. */
+function maySurgeElsewhere({ service, storage, stopsFirst }: ServicePlan): boolean {
+  const { mode, order } = service.deploy
+  return stopsFirst && mode === 'replicated' && order !== 'stop-first' && !storage.keepsData && !storage.isDatabase
+}
+
 /** The workload of a service, which is restarted with those that are `followed`. Adds the ConfigMaps and Secrets that its Pods name. */
 export function workloadOf(plan: ServicePlan, followed: readonly WorkloadObject[], converting: Converting): WorkloadObject {
   const { service } = plan
@@ -79,7 +86,8 @@ export function workloadOf(plan: ServicePlan, followed: readonly WorkloadObject[
   const name = objectName(service.name)
   const template = following(podTemplate(plan, converting), followed)
   const annotations = annotationsOf(service.deploy.labels, service.at('deploy', 'labels'), converting)
-  const metadata = converting.metadata(name, service, annotations)
+  const surge = maySurgeElsewhere(plan) ? { [surgeElsewhereAnnotation]: 'true' } : undefined
+  const metadata = converting.metadata(name, service, { ...surge, ...annotations })
   if (plan.isJob) {
     const spec = jobSpec(plan, template)
     return { apiVersion: 'batch/v1', kind: 'Job', metadata: { ...metadata, name: `${name}-${hashOf(spec)}` }, spec }

@@ -4,6 +4,9 @@
 import { pastMs } from '../../base/ahead.ts'
 import type { Pod, PodCondition } from '../generated/core-v1.ts'
 
+/** Of the Pods of a ReplicaSet, those with a lower number here are deleted first. */
+export const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost'
+
 /** The condition of this type, or undefined. */
 export function podCondition(pod: Pod, type: string): PodCondition | undefined {
   return pod.status?.conditions?.find((condition) => condition.type === type)

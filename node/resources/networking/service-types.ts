@@ -6,7 +6,7 @@ import type { JsonOf } from '../../objects/typed-json.ts'
 type Spec = JsonOf<ServiceSpec>
 
 /** Asks for endpoints to be spread over zones in proportion to their CPUs; and the name that it had before. */
-export const topologyAnnotation = 'service.kubernetes.io/topology-mode'
+export { topologyAnnotation } from '../../objects/services/traffic.ts'
 export const olderTopologyAnnotation = 'service.kubernetes.io/topology-aware-hints'
 
 /** `ClusterIP`, `NodePort`, `LoadBalancer` or `ExternalName`. */

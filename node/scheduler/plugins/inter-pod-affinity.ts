@@ -50,6 +50,7 @@ export const interPodAffinity: Plugin = {
         return (state) => granted.reduce((sum, { weight, found }) => sum + weight * countAt(found, state), 0)
           + (points.size === 0 ? 0 : labelsOf(state).reduce((sum, label) => sum + (points.get(label) ?? 0), 0))
       },
+      isExplicit: true,
       scale: 'highestBest',
       hasFavourites: wishes.some(({ weight }) => weight > 0),
     }

@@ -10,6 +10,7 @@ export const nodeAffinity: Plugin = {
     ...(pod.spec?.affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution === undefined ? {} : {
       score: () => ({ node }) => nodePreference(pod, node),
       scale: 'highestBest' as const,
+      isExplicit: true,
       hasFavourites: true,
     }),
   }),

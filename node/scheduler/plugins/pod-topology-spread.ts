@@ -32,7 +32,7 @@ export const podTopologySpread: Plugin = {
     const scored = constraints.length === 0 ? defaultSpreads(pod) : soft
     return {
       ...(hard.length === 0 ? {} : { filter: filterOf(hard) }),
-      ...(scored.length === 0 ? {} : { score: scoreOf(scored), scale: 'lowestBest' }),
+      ...(scored.length === 0 ? {} : { score: scoreOf(scored), scale: 'lowestBest', isExplicit: soft.length > 0 }),
     }
   },
 }

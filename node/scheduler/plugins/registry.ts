@@ -14,6 +14,7 @@ import { nodeResourcesFit } from './node-resources-fit.ts'
 import { nodeUnschedulable } from './node-unschedulable.ts'
 import { nodeVolumeLimits } from './node-volume-limits.ts'
 import { podTopologySpread } from './pod-topology-spread.ts'
+import { projectAffinity } from './project-affinity.ts'
 import { taintToleration } from './taint-toleration.ts'
 import { volumeBinding } from './volume-binding.ts'
 import { volumeRestrictions } from './volume-restrictions.ts'
@@ -22,4 +23,5 @@ import { volumeZone } from './volume-zone.ts'
 export const plugins: readonly Plugin[] = [
   nodeUnschedulable, nodeName, taintToleration, nodeAffinity, memberAlive, nodePorts, nodeResourcesFit, nodeVolumeLimits, volumeBinding,
   volumeZone, volumeRestrictions, nodeFeatures, podTopologySpread, interPodAffinity, dynamicResources, nodeResourcesBalanced, imageLocality,
+  projectAffinity,
 ]

@@ -13,5 +13,6 @@ export const taintToleration: Plugin = {
     score: () => ({ node }) => (node.spec?.taints ?? [])
       .filter((taint) => taint.effect === 'PreferNoSchedule' && !(pod.spec?.tolerations ?? []).some((one) => tolerates(one, taint))).length,
     scale: 'lowestBest',
+    isExplicit: true,
   }),
 }

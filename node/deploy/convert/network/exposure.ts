@@ -1,10 +1,11 @@
 // How each service is reached from outside: by a host, at a published port of every peer, or at a port of its own machine alone.
+import { webPortName } from '../../../objects/pods/projects.ts'
 import type { ExposedPort, Port, Service } from '../../compose/types.ts'
 import { type Converting, flagOrigin } from '../converting.ts'
 import { planSites, type WebSite } from './sites.ts'
 
 /** The name of the port behind a host. Old and new Pods each have their own number for it, so a new `--port` fails no request. */
-export const webPortName = 'http'
+export { webPortName }
 
 export interface Exposure {
   readonly site: WebSite | undefined

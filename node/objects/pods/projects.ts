@@ -1,0 +1,35 @@
+// How the cluster recognises the objects of a project of `shoal deploy`, and the annotations that keep it together.
+import type { Pod, Service } from '../generated/core-v1.ts'
+import type { ObjectMeta } from '../generated/meta-v1.ts'
+
+/** On every object: the name of the project. */
+export const projectLabel = 'app.kubernetes.io/part-of'
+/** On every object: `shoal`. */
+export const managerLabel = 'app.kubernetes.io/managed-by'
+/** On the objects and Pods of one service: the name of its workload. */
+export const serviceLabel = 'app.kubernetes.io/name'
+
+/** The name of the port to which a project's Ingress leads, in Pods and in Services. */
+export const webPortName = 'http'
+
+/** On a Pod: the Node on which the scheduler would have put it, had that been available. */
+export const displacedAnnotation = 'shoal.dev/displaced-from'
+/** On a displaced Pod: since when it is being replaced. Meanwhile its ReplicaSet runs one more Pod. */
+export const returningAnnotation = 'shoal.dev/returning-since'
+/** On a Deployment whose old Pod stops first: `true` if a new one may start beside it on another Node. */
+export const surgeElsewhereAnnotation = 'shoal.dev/surge-elsewhere'
+
+/** Whether the object belongs to a project. A namespace has at most one. */
+export function isOfProject({ metadata }: { readonly metadata: ObjectMeta }): boolean {
+  return metadata.labels?.[managerLabel] === 'shoal' && metadata.labels[projectLabel] !== undefined
+}
+
+/** Whether the Service is the backend of a project's Ingress. Unlike the Ingress, it is written before any Pod. */
+export function servesHost(service: Service): boolean {
+  return isOfProject(service) && (service.spec?.ports ?? []).some(({ targetPort }) => targetPort === webPortName)
+}
+
+/** Whether the Pod is being replaced by one on a better Node. */
+export function isReturning(pod: Pod): boolean {
+  return pod.metadata.annotations?.[returningAnnotation] !== undefined && isOfProject(pod)
+}
