@@ -93,6 +93,11 @@ export class Informer<T extends ApiObject> {
     this.#tell(this.cache.assumeDeleted(key, uid))
   }
 
+  /** For a subclass that changes the cache itself. */
+  protected tellAll(changes: readonly (Change<T> | undefined)[]): void {
+    for (const change of changes) this.#tell(change)
+  }
+
   /** Begins to list and watch; once only until stopped. */
   start(): void {
     if (this.#abort !== undefined) return

@@ -10,14 +10,14 @@ type Running = Pick<Informer<ApiObject>, 'start' | 'whenSynced' | 'stop'>
 
 /** The shared informers; see the head of this file. */
 export class Informers {
-  readonly #deps: InformerDeps
-  readonly #options: Pick<InformerOptions, 'freeze' | 'fromLocalCopy'>
+  readonly deps: InformerDeps
+  readonly options: Pick<InformerOptions, 'freeze' | 'fromLocalCopy'>
   readonly #informers = new Map<string, Running>()
   #started = false
 
   constructor(deps: InformerDeps, options: Pick<InformerOptions, 'freeze' | 'fromLocalCopy'> = {}) {
-    this.#deps = deps
-    this.#options = options
+    this.deps = deps
+    this.options = options
   }
 
   /** The informer of a kind, or of those of it with certain fields; made at the first call, started when the others are. */
@@ -26,7 +26,7 @@ export class Informers {
     const known = this.#informers.get(key)
     // One kind has one type: the map is keyed by what names the kind.
     if (known !== undefined) return known as Informer<T>
-    const informer = new InformerOfKind<T>(this.#deps, type, fieldSelector === undefined ? this.#options : { ...this.#options, narrow: { fieldSelector } })
+    const informer = new InformerOfKind<T>(this.deps, type, fieldSelector === undefined ? this.options : { ...this.options, narrow: { fieldSelector } })
     this.#informers.set(key, informer)
     if (this.#started) informer.start()
     return informer
@@ -34,7 +34,7 @@ export class Informers {
 
   /** An informer of some objects that is not shared, for as long as its caller needs them: the caller starts and stops it. */
   apart<T extends ApiObject>(type: ResourceType<T>, narrow: NonNullable<InformerOptions['narrow']>): Informer<T> {
-    return new InformerOfKind<T>(this.#deps, type, { ...this.#options, narrow })
+    return new InformerOfKind<T>(this.deps, type, { ...this.options, narrow })
   }
 
   start(): void {

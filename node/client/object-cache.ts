@@ -140,10 +140,21 @@ export class ObjectCache<T extends ApiObject> {
     return changes
   }
 
+  /** For objects that are computed: sets or removes one, whatever its version. */
+  overwrite(key: string, object: T | undefined): Change<T> | undefined {
+    const previous = this.#objects.get(key)
+    if (object !== undefined) return this.#set(key, object, previous)
+    return previous === undefined ? undefined : this.#remove(key, previous, previous)
+  }
+
   #put(object: T): Change<T> | undefined {
     const key = keyOf(object)
     const previous = this.#objects.get(key)
     if (previous !== undefined && versionOf(previous) >= versionOf(object)) return undefined
+    return this.#set(key, object, previous)
+  }
+
+  #set(key: string, object: T, previous: T | undefined): Change<T> {
     this.#objects.set(key, object)
     for (const index of this.#indexes.values()) {
       if (previous !== undefined) remove(index.keys, index.of(previous), key)

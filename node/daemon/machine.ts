@@ -11,6 +11,7 @@ import type { Metrics } from '../base/metrics.ts'
 import { type Client, createClient } from '../client/client.ts'
 import { createEventRecorder } from '../client/event-recorder.ts'
 import type { Informers } from '../client/informers.ts'
+import { LocalInformers } from '../client/local/local-informers.ts'
 import { nodes as nodeType, persistentVolumes, services as serviceType } from '../client/resource-types.ts'
 import { clusterNetworks } from '../objects/services/cluster-networks.ts'
 import { keepDirect } from '../platform/outside/route.ts'
@@ -19,6 +20,7 @@ import { Copying } from '../copies/on-demand.ts'
 import { refusedDeed } from '../identity/deeds.ts'
 import { listsImage, namesImage } from '../kubelet/images/names.ts'
 import { createKubelet } from '../kubelet/kubelet.ts'
+import { LocalReporter } from '../kubelet/pod/local-reporter.ts'
 import { callRecorder } from '../kubelet/runtime/call-metrics.ts'
 import { criRuntime } from '../kubelet/runtime/cri.ts'
 import { atClusterTime } from '../kubelet/runtime/runtime-times.ts'
@@ -52,6 +54,7 @@ import { upgraderOf } from './upgrading/of-peer.ts'
 import type { Upgrader } from '../upgrade/upgrader.ts'
 
 const clusterDomain = 'cluster.local'
+const volatileDirectory = '/run/shoal/kubelet'
 
 /** What everything on top of a peer gets. */
 export interface MemberDeps {
@@ -114,10 +117,12 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
   keepDirect(() => clusterNetworks(location.network, nodeCache.list(), serviceCache.list()))
   const dnsAddress = dnsAddressOf(services)
   const networkLogger = logger.child('network')
+  const localReporter = new LocalReporter(volatileDirectory, logger.child('kubelet'))
   const network = await run(
     new Network(
       {
-        informers, membership: peer.members, clock, metrics, logger: networkLogger, backend: location.backend(), nodePorts,
+        informers: new LocalInformers(informers, localReporter.reports, name),
+        membership: peer.members, clock, metrics, logger: networkLogger, backend: location.backend(), nodePorts,
         events: createEventRecorder({ client: api.events, clock, random, metrics, logger: networkLogger }, 'ingress', name),
         isTrustedMember: () => !peer.removed() && peer.peers().some((record) => record.name === name && isTrusted(record)),
       },
@@ -146,6 +151,8 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
       endpointsWithdrawn: (addresses, timeoutMs) =>
         endpointsWithdrawn({ membership: peer.members, find: (node) => access.endpoint(node), clock, own: (waited, ms) => network.waitEndpointOut(waited, ms), self: name }, addresses, timeoutMs),
       hasUnreadConnections,
+      localReporter,
+      flushState: () => store.flush(),
       rulesInForce: (timeoutMs) => network.whenInForce(timeoutMs),
       waitEndpointOut: (waited, timeoutMs) => network.waitEndpointOut(waited, timeoutMs),
       admitPod: (uid, addresses) => network.admitPod(uid, addresses),
@@ -173,7 +180,7 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
       nodeName: name, addresses: location.internal(),
       labels: { ...(options.rootless ? { [rootlessLabel]: 'true' } : {}), [guestLabel]: isTrusted(file) ? null : 'true', [followerLabel]: isFollower(file) ? 'true' : null },
       dataDirectory: join(options.dataDirectory, 'kubelet'), knownDirectory: '/var/lib/kubelet', volumesDirectory: join(options.dataDirectory, 'volumes'), peerData: { directory: options.dataDirectory, shown: ['cni', 'kubelet', 'volumes'] },
-      archivesDirectory: archivesDirectory(options), volatileDirectory: '/run/shoal/kubelet', wardenDirectory: '/run/shoal/warden', podLogDirectory: '/var/log/pods', containerLogDirectory: '/var/log/containers',
+      archivesDirectory: archivesDirectory(options), volatileDirectory, wardenDirectory: '/run/shoal/warden', podLogDirectory: '/var/log/pods', containerLogDirectory: '/var/log/containers',
       criEndpoint: options.criEndpoint, ctrPath: 'ctr', port: options.kubeletPort, listenAddress: undefined,
       certificates: kubeletCertificates(peer.identity), rootless: options.rootless, cgroupParent: options.cgroupRoot,
       clusterDomain, clusterDns: [dnsAddress], capacity: {}, allowedUnsafeSysctls: options.allowedUnsafeSysctls,

@@ -6,6 +6,7 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { required } from '../../protocol/base/assert.ts'
+import { BackOff, shortBackOff } from '../base/back-off.ts'
 import { afterAbout, type Timer } from '../base/clock.ts'
 import { expositionText } from '../base/exposition.ts'
 import { createClient } from '../client/client.ts'
@@ -136,7 +137,7 @@ class NodeKubelet implements Kubelet {
     this.#authority = options.certificates?.ca
     this.#starts = new StartPace(deps.clock, availableParallelism())
     this.#client = createClient(deps.transport)
-    this.#version = new ObservedVersion(options.dataDirectory)
+    this.#version = new ObservedVersion(options.dataDirectory, deps.flushState)
     this.#recorder = createEventRecorder({ ...deps, client: this.#client, isInBurst: () => this.#starts.isCrowded }, 'kubelet', options.nodeName)
     this.#images = new Images({ ...deps, onAdded: () => this.#imageAdded(), isDiskShort: () => this.#imageRemoval.isShort }, { ...options, endpoint: options.criEndpoint })
     this.#imageRemoval = new ImageRemoval({
@@ -340,12 +341,12 @@ class NodeKubelet implements Kubelet {
   }
 
   /** Waits until the local copy is at least as new as what was seen before a restart, then follows it. */
-  #beginWhenFresh(): void {
+  #beginWhenFresh(backOff = new BackOff(this.#deps.clock, shortBackOff(retryMs))): void {
     const query = { resourceVersion: String(this.#version.saved), resourceVersionMatch: 'NotOlderThan', limit: '1' }
     const fresh = this.#version.saved === 0 ? Promise.resolve() : this.#deps.transport.send({ method: 'GET', path: '/api/v1/pods', query: { ...query, fieldSelector: `spec.nodeName=${this.#options.nodeName}` } })
     fresh.then(() => this.#begin(), (error: unknown) => {
       this.#deps.logger.info('the kubelet waits for the local copy of the state', { version: this.#version.saved, error })
-      if (!this.#stopped) this.#timer = this.#deps.clock.after(retryMs, () => this.#beginWhenFresh())
+      if (!this.#stopped) this.#timer = this.#deps.clock.after(backOff.nextMs(error), () => this.#beginWhenFresh(backOff))
     })
   }
 
@@ -408,6 +409,7 @@ class NodeKubelet implements Kubelet {
       }))),
       onGone: (gone) => {
         this.#workers.delete(gone)
+        this.#deps.localReporter?.forget(gone)
         this.#guard.forget(gone)
         this.#admitter.forget(gone)
         this.#allocations.forget(gone)

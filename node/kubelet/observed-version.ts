@@ -6,10 +6,12 @@ import { ifMissing } from '../platform/failures.ts'
 /** The version, in memory and on disk. */
 export class ObservedVersion {
   readonly #path: string
+  readonly #flushState: (() => Promise<unknown>) | undefined
   #observed = 0
   #saved = 0
 
-  constructor(dataDirectory: string) {
+  constructor(dataDirectory: string, flushState?: () => Promise<unknown>) {
+    this.#flushState = flushState
     this.#path = join(dataDirectory, 'observed-version')
   }
 
@@ -31,6 +33,8 @@ export class ObservedVersion {
   async save(): Promise<void> {
     const version = this.#observed
     if (version === this.#saved) return
+    // Without a quorum, a state that a power cut has left behind this version would never reach it.
+    await this.#flushState?.()
     await writeFile(`${this.#path}.new`, String(version))
     await rename(`${this.#path}.new`, this.#path)
     this.#saved = version

@@ -8,6 +8,7 @@ import type { Transport } from '../client/types.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { Readable } from 'node:stream'
 import type { ImageSources, ImageStore } from './images/types.ts'
+import type { LocalReporter } from './pod/local-reporter.ts'
 import type { StoppablePod } from './pod/shutdown.ts'
 import type { NodeStatus } from '../objects/generated/core-v1.ts'
 import type { Runtime } from './runtime/types.ts'
@@ -40,6 +41,10 @@ export interface KubeletDeps {
   readonly waitEndpointOut: (address: string, timeoutMs: number) => Promise<boolean>
   /** Resolves to undefined when network policies hold for a new Pod with these addresses, and to why they don't otherwise: then its containers wait. */
   readonly admitPod?: (uid: string, addresses: readonly string[]) => Promise<string | undefined>
+  /** Tells this machine's network how its Pods are. */
+  readonly localReporter?: LocalReporter
+  /** Resolves when the local copy of the state, as it is now, would survive a power cut. */
+  readonly flushState?: () => Promise<unknown>
   /** The next sandbox should get this address, if it is free. */
   readonly preferAddress?: (address: string) => void
   /** Writes an archive of an image that was loaded on another peer into `file`; false when no peer that was asked has it. */

@@ -6,7 +6,7 @@ import type { OwnerReference } from '../../objects/generated/meta-v1.ts'
 import { nameSuffix, orderedJson, sameJson } from '../../objects/pods/fnv.ts'
 import type { Family } from '../../objects/services/ip-families.ts'
 import { endpointsPerSlice } from '../limits.ts'
-import type { ResolvedPort } from './addresses.ts'
+import type { ResolvedPort } from '../../objects/services/pod-addresses.ts'
 
 /** Endpoints that share a slice: of one family, with the same ports. One without any still has a slice, which is empty. */
 export interface SliceGroup {

@@ -7,7 +7,7 @@ import { keyOf, splitKey } from '../../client/object-cache.ts'
 import { endpoints as endpointsType, pods as podType, services as serviceType } from '../../client/resource-types.ts'
 import type { Endpoints } from '../../objects/generated/core-v1.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
-import { hasDerivedEndpoints } from './addresses.ts'
+import { hasDerivedEndpoints } from '../../objects/services/pod-addresses.ts'
 import { endpointsManagedBy, endpointsManagedByLabel, planEndpoints } from './subsets.ts'
 import { podsOfService, watchServicesAndPods } from './watch.ts'
 

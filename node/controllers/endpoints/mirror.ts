@@ -6,7 +6,7 @@ import type { EndpointAddress, Endpoints, Service } from '../../objects/generate
 import type { Endpoint, EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { type Family, familyOf } from '../../objects/services/ip-families.ts'
 import { controllerReference } from '../../objects/pods/owners.ts'
-import { hasDerivedEndpoints, type ResolvedPort } from './addresses.ts'
+import { hasDerivedEndpoints, type ResolvedPort } from '../../objects/services/pod-addresses.ts'
 import { distribute, keyOfGroup, type SliceGroup, type SlicesPlan } from './distribution.ts'
 import { endpointsPerObject } from '../limits.ts'
 import { managedByLabel } from './slices.ts'

@@ -4,7 +4,7 @@ import type { EndpointAddress, EndpointSubset, Endpoints, Pod, Service } from '.
 import { orderedJson, sameJson } from '../../objects/pods/fnv.ts'
 import { familiesOf } from '../../objects/services/ip-families.ts'
 import { endpointsPerObject } from '../limits.ts'
-import { isHeadless, type PodAddress, podAddresses } from './addresses.ts'
+import { isHeadless, type PodAddress, podAddresses } from '../../objects/services/pod-addresses.ts'
 
 const headlessLabel = 'service.kubernetes.io/headless'
 /** Says that the controller made the object, so that a leftover is recognised after its Service is gone. */

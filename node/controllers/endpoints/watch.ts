@@ -9,7 +9,7 @@ import type { Pod, Service } from '../../objects/generated/core-v1.ts'
 import { containsLabels } from '../../objects/pods/label-match.ts'
 import type { KeySink } from '../controller.ts'
 import { candidates, selecting } from '../label-index.ts'
-import { hasDerivedEndpoints } from './addresses.ts'
+import { hasDerivedEndpoints } from '../../objects/services/pod-addresses.ts'
 
 /** What is used of informers. */
 export type Followed<T extends ApiObject> = Pick<Informer<T>, 'addIndex' | 'cache' | 'onChange'>

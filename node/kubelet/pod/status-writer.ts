@@ -7,6 +7,7 @@ import { ifOutOfReach, isConflict, isNotFound } from '../../client/errors.ts'
 import { versionOf } from '../../client/object-cache.ts'
 import { pods } from '../../client/resource-types.ts'
 import type { Logger } from '../../base/logger.ts'
+import type { LeaseView } from '../../base/views.ts'
 import type { Pod, PodStatus } from '../../objects/generated/core-v1.ts'
 import { syncBackOffMostMs } from '../limits.ts'
 import { sameStatus } from './status.ts'
@@ -16,6 +17,8 @@ export interface StatusWriterDeps {
   readonly client: Client
   readonly clock: Clock
   readonly logger: Logger
+  /** Its return shows that there is a quorum again. */
+  readonly lease?: LeaseView
   /** The API's answer to a write: the newest Pod. */
   readonly onPod: (pod: Pod) => void
 }
@@ -108,10 +111,27 @@ export class StatusWriter {
     if (!isConflict(error)) this.#deps.logger.debug('a Pod status could not be written and will be tried again', { pod: this.#pod.metadata.name, error })
     const limits = { firstMs: firstRetryMs, maxMs: syncBackOffMostMs }
     const delayMs = retryWaitMs(this.#deps.clock, limits, this.#failures, error)
-    this.#timer = this.#deps.clock.after(isConflict(error) ? Math.min(delayMs, 50) : delayMs, () => {
+    this.#retryIn(isConflict(error) ? Math.min(delayMs, 50) : delayMs)
+  }
+
+  /** Or as soon as the lease is back: other machines go by the stored status, and must not wait for a back-off. */
+  #retryIn(delayMs: number): void {
+    const { clock, lease } = this.#deps
+    const hasLease = (): boolean => clock.bootMs() < (lease?.untilMs() ?? 0)
+    const retry = (): void => {
+      cancel()
       this.#timer = undefined
       void this.#refresh()
+    }
+    const timer = clock.after(delayMs, retry)
+    const unsubscribe = hasLease() ? undefined : lease?.onChange(() => {
+      if (hasLease()) retry()
     })
+    const cancel = (): void => {
+      timer.cancel()
+      unsubscribe?.()
+    }
+    this.#timer = { cancel }
   }
 
   /** After a conflict the newer Pod may not have come by watch yet: read it. */

@@ -28,26 +28,26 @@ import type { Volumes } from '../volumes/volumes.ts'
 import type { Devices } from '../devices/devices.ts'
 import type { Admitter } from './admitter.ts'
 import { Attempts } from './attempts.ts'
+import { tellBackOffs, tellProbeFailure } from './container-events.ts'
 import { Crashes } from './crashes.ts'
-import { Ending, endOf, withoutNetwork } from './ending.ts'
-import type { EndingDeps } from './ending.ts'
+import { Ending, type EndingDeps, endOf, withoutNetwork } from './ending.ts'
+import type { LocalReporter } from './local-reporter.ts'
 import { Observer } from './observe.ts'
 import { passedOver } from './passed-over.ts'
-import { evictedReason, heldPlan, planPod } from './plan.ts'
-import type { PodAction, PodPlan } from './plan.ts'
+import { evictedReason, heldPlan, planPod, type PodAction, type PodPlan } from './plan.ts'
 import { Remains, type RemainsDeps } from './remains.ts'
 import { type SandboxDeps, startSandbox } from './sandbox-start.ts'
 import { ShutdownNote } from './shutdown-note.ts'
 import { shutdownOf, shuttingDown, type StoppablePod } from './shutdown.ts'
 import type { Starter } from './starter.ts'
-import { StatusWriter } from './status-writer.ts'
+import { StatusWriter, type StatusWriterDeps } from './status-writer.ts'
 import { podStatus } from './status.ts'
 import { terminationMessage } from './termination-message.ts'
 import { PodTimes } from './times.ts'
 import { identityOf, newestContainer, nothingRuns, readySandbox, runtimeSummary, specOf } from '../view.ts'
 import type { Eviction, PodView, Refusal, Shutdown } from '../view.ts'
 
-export interface WorkerDeps extends EndingDeps, Omit<ResizerDeps, keyof EndingDeps | 'restart' | 'onResized'>, Pick<RemainsDeps, 'userRanges'>, Pick<SandboxDeps, 'startSlot' | 'networkReady'> {
+export interface WorkerDeps extends EndingDeps, Pick<StatusWriterDeps, 'lease'>, Omit<ResizerDeps, keyof EndingDeps | 'restart' | 'onResized'>, Pick<RemainsDeps, 'userRanges'>, Pick<SandboxDeps, 'startSlot' | 'networkReady'> {
   readonly client: Client
   readonly clock: Clock
   readonly logger: Logger
@@ -61,6 +61,7 @@ export interface WorkerDeps extends EndingDeps, Omit<ResizerDeps, keyof EndingDe
   readonly guard: Pick<UniqueGuard, 'held' | 'claim'>
   /** While it is, nothing starts. */
   readonly isShuttingDown?: () => boolean
+  readonly localReporter?: LocalReporter
   readonly longestBackOffMs: number
   /** The Pod has ended and nothing of it is left. */
   readonly onGone: (podUid: string) => void
@@ -124,8 +125,7 @@ export class PodWorker implements StoppablePod {
         this.#reportHealth()
         this.wake()
       },
-      onFailure: (kind, container, { isUnknown, message }) => deps.recorder.event(referenceTo(pods, this.#pod, `spec.containers{${container.name}}`), 'Warning', 'Unhealthy',
-        `${kind === 'liveness' ? 'Liveness' : kind === 'readiness' ? 'Readiness' : 'Startup'} probe ${isUnknown === true ? 'errored' : 'failed'}: ${message}`),
+      onFailure: (kind, container, result) => tellProbeFailure(deps.recorder, this.#pod, kind, container, result),
     })
   }
 
@@ -198,6 +198,7 @@ export class PodWorker implements StoppablePod {
 
   linger(): void {
     this.#lingers = true
+    this.#deps.localReporter?.setEnding(this.#pod, true)
   }
 
   shutDown(mostSeconds: number): void {
@@ -214,6 +215,7 @@ export class PodWorker implements StoppablePod {
   }
 
   resume(): void {
+    this.#deps.localReporter?.setEnding(this.#pod, this.#gone || this.#pod.metadata.deletionTimestamp !== undefined)
     this.#lingers = false
     if (this.#shutdown?.isFinal === false) {
       this.#shutdown = undefined
@@ -332,7 +334,8 @@ export class PodWorker implements StoppablePod {
     for (const known of [this.#messages, this.#restarts]) {
       for (const id of known.keys()) if (!observed.containers.some((each) => each.id === id)) known.delete(id)
     }
-    this.#prober.follow(probedContainers(this.#pod, observed.containers, observed.sandboxes[0]?.id))
+    const lastKnown = this.#deps.localReporter?.lastKnown(this.#pod) ?? this.#pod
+    this.#prober.follow(probedContainers(lastKnown, observed.containers, observed.sandboxes[0]?.id))
     this.#view = {
       pod: this.#pod, ...observed,
       evicted: this.#evicted, shutdown: this.#shutdown, health: this.#prober.health(), waiting: this.#attempts.waiting, restarts: this.#restarts, nowMs: this.#deps.clock.wallMs(),
@@ -354,6 +357,8 @@ export class PodWorker implements StoppablePod {
     const own = podStatus(view, { plan, hostAddresses: this.#deps.hostAddresses(), messages: this.#messages })
     const status = this.#deps.devices.reported(this.#pod, own)
     this.#times.reported(status.phase)
+    // A stopped worker has no probes, which is not to say that the Pod is unready.
+    if (!this.#stopped) this.#deps.localReporter?.report(view, status)
     this.#status.set(status)
   }
 
@@ -365,11 +370,7 @@ export class PodWorker implements StoppablePod {
       if (view.shutdown !== this.#shutdown) return true
       acted = await this.#actOne(view, plan, action) || acted
     }
-    for (const [name, waiting] of plan.waiting) {
-      if (waiting.reason === 'CrashLoopBackOff') {
-        this.#deps.recorder.event(referenceTo(pods, this.#pod, `spec.containers{${name}}`), 'Warning', 'BackOff', `Back-off restarting failed container ${name} in pod ${this.#pod.metadata.name}_${this.#pod.metadata.namespace}(${this.#pod.metadata.uid})`)
-      }
-    }
+    tellBackOffs(this.#deps.recorder, this.#pod, plan)
     return acted
   }
 
@@ -458,6 +459,7 @@ export class PodWorker implements StoppablePod {
 
   /** The Pod was deleted: end it, report, and take its object away. */
   async #end(): Promise<void> {
+    this.#deps.localReporter?.setEnding(this.#pod, true)
     const grace = Math.min(this.#pod.metadata.deletionGracePeriodSeconds ?? 0, this.#shutdown?.graceSeconds ?? Infinity)
     this.#ending ??= new Ending(this.#deps, this.#graceSeconds ?? (this.#gone ? Math.min(grace, 1) : grace))
     const before = await this.#look()

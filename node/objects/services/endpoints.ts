@@ -15,3 +15,9 @@ export function serviceKeys({ metadata }: EndpointSlice): readonly string[] {
   const name = metadata.labels?.[serviceNameLabel]
   return name === undefined ? [] : [`${metadata.namespace ?? ''}/${name}`]
 }
+
+/** Names the writer of an EndpointSlice. */
+export const managedByLabel = 'endpointslice.kubernetes.io/managed-by'
+
+/** Its value on the slices that are derived from a Service's selector. */
+export const managedBy = 'endpointslice-controller.k8s.io'

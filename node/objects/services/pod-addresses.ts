@@ -1,9 +1,11 @@
 // From Pods to addresses of a Service: which Pods answer for it, on which port numbers, and whether each is ready.
-// EndpointSlices and Endpoints are two ways to write the same down; slices.ts and subsets.ts do that.
+// EndpointSlices and Endpoints are two ways to write the same down; their controllers do that.
 // Source: Kubernetes concepts, Service and EndpointSlices (conditions ready, serving, terminating).
-import type { ObjectReference, Pod, Service } from '../../objects/generated/core-v1.ts'
-import { isPodReady, isPodTerminal } from '../../objects/pods/lifecycle.ts'
-import { type Family, familyOf } from '../../objects/services/ip-families.ts'
+import type { Node, ObjectReference, Pod, Service } from '../generated/core-v1.ts'
+import type { Endpoint, EndpointHints } from '../generated/discovery-v1.ts'
+import { zoneOf } from '../node-address.ts'
+import { isPodReady, isPodTerminal } from '../pods/lifecycle.ts'
+import { type Family, familyOf } from './ip-families.ts'
 
 /** A port with its number on this Pod. */
 export interface ResolvedPort {
@@ -83,4 +85,19 @@ function portByName(pod: Pod, name: string, protocol: string): number | undefine
     if (port !== undefined) return port.containerPort
   }
   return undefined
+}
+
+/** The address as an EndpointSlice has it. */
+export function endpointOf(address: PodAddress, node: (name: string) => Node | undefined, distribution: string | undefined): Endpoint {
+  const zone = address.nodeName === undefined ? undefined : zoneOf(node(address.nodeName))
+  const { ready, serving, terminating, nodeName, hostname, target } = address
+  const hints = ready ? hintsOf(distribution, zone, nodeName) : undefined
+  return { addresses: [address.address], conditions: { ready, serving, terminating }, hostname, nodeName, targetRef: target, zone, ...(hints && { hints }) }
+}
+
+/** For whom an endpoint is meant. Every distribution prefers the zone: that is where `PreferSameNode` goes if a Node has no endpoint. */
+function hintsOf(distribution: string | undefined, zone: string | undefined, nodeName: string | undefined): EndpointHints | undefined {
+  if (distribution === undefined) return undefined
+  const forZones = zone === undefined ? undefined : { forZones: [{ name: zone }] }
+  return distribution === 'PreferSameNode' && nodeName !== undefined ? { ...forZones, forNodes: [{ name: nodeName }] } : forZones
 }
