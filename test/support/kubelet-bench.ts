@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { silentLogger } from '../../node/base/logger.ts'
 import { noMetrics } from '../../node/base/metrics.ts'
 import { createKubelet } from '../../node/kubelet/kubelet.ts'
+import { LocalReporter } from '../../node/kubelet/pod/local-reporter.ts'
 import type { Kubelet, KubeletOptions } from '../../node/kubelet/types.ts'
 import type { Event, Node, Pod, PodSpec } from '../../node/objects/generated/core-v1.ts'
 import { seededRandom } from '../../protocol/base/random.ts'
@@ -35,6 +36,8 @@ export class KubeletBench {
   rules: Promise<void> = Promise.resolve()
   askedForRules = false
   readonly #options: Partial<KubeletOptions>
+  /** That of the present daemon. */
+  reporter = this.#newReporter()
   kubelet: Kubelet
 
   constructor(options: Partial<KubeletOptions> = {}) {
@@ -42,8 +45,14 @@ export class KubeletBench {
     this.kubelet = this.make()
   }
 
+  #newReporter(): LocalReporter {
+    return new LocalReporter(testOptions(this.folder).volatileDirectory, silentLogger)
+  }
+
   make(): Kubelet {
+    this.reporter = this.#newReporter()
     return createKubelet({
+      localReporter: this.reporter,
       lease: this.lease, takeover: this.takeover, transport: this.api, volumeTransport: this.api, runtime: this.runtime, clock: this.clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
       endpointsWithdrawn: (addresses) => {
         this.withdrawn.push(...addresses)

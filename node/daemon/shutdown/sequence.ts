@@ -10,6 +10,7 @@ import type { StoppablePod } from '../../kubelet/pod/shutdown.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { hasOtherNode, isReplaceable } from '../../objects/pods/shutdown.ts'
+import { stayingPods } from '../../objects/pods/staying.ts'
 import { taintNotReady } from '../../objects/pods/tolerations.ts'
 import { isUniquePod } from '../../objects/unique-pods.ts'
 import { claimsOf } from '../../objects/volumes/claims.ts'
@@ -68,7 +69,8 @@ class Sequence {
     const { nodes, name, slices, hasQuorum } = this.#deps
     const canMove = (): boolean => hasQuorum() && hasOtherNode(nodes(), name)
     if (!canMove()) return
-    const leaving = this.#pods().filter(({ pod }) => isReplaceable(pod))
+    const staying = stayingPods(this.#pods().map(({ pod }) => pod), nodes())
+    const leaving = this.#pods().filter(({ pod }) => isReplaceable(pod) && !staying.has(pod))
     const awaited: StoppablePod[] = []
     let unanswered = leaving.length
     for (const each of leaving) {

@@ -6,6 +6,7 @@ import { messageOf } from '../../base/errors.ts'
 import { failedTo, volumeFailed } from '../errors.ts'
 import { identityOf, specOf } from '../view.ts'
 import { readHeld, writeAtomically } from './atomic-writer.ts'
+import { keepToken, keptTokenFile, readKeptToken } from './kept-token.ts'
 import { removeFolder } from './mount-table.ts'
 import { hasPayload, plainPath, volumePayload } from './payload.ts'
 import type { PodVolume, VolumeContext, VolumeKind, VolumeKindDeps } from './types.ts'
@@ -55,14 +56,15 @@ class ObjectFiles implements VolumeKind {
     for (const source of volume.projected?.sources ?? []) {
       const projection = source.serviceAccountToken
       if (projection === undefined) continue
-      try {
-        tokens.set(projection.path, await this.#deps.tokens.token(pod, projection))
-      } catch (error) {
-        // What lies in the volume from before a restart stays good until it expires.
-        const held = await readHeld(folder, plainPath(volume.name, projection.path))
+      const file = keptTokenFile(this.#deps.podDirectory(identityOf(pod).uid), volume.name, projection.path)
+      const token = await this.#deps.tokens.token(pod, projection).catch(async (error: unknown) => {
+        // The token from before a restart or a reboot stays good until it expires.
+        const held = await readHeld(folder, plainPath(volume.name, projection.path)) ?? await readKeptToken(file)
         if (held === undefined) throw volumeFailed.make({ volume: volume.name, reason: `failed to fetch token: ${messageOf(error)}` }, error)
-        tokens.set(projection.path, held)
-      }
+        return held
+      })
+      await keepToken(file, token)
+      tokens.set(projection.path, token)
     }
     return tokens
   }

@@ -1,5 +1,5 @@
 // Service account tokens for projected volumes: asked of the API, kept until most of their life is over, then renewed.
-// Without a majority the old token stays in place as long as it lives. Tokens are kept in memory and in the volume only.
+// Without a majority the old token stays in place as long as it lives. It keeps them in memory only.
 import { isAhead } from '../../base/ahead.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Pod, ServiceAccountTokenProjection } from '../../objects/generated/core-v1.ts'

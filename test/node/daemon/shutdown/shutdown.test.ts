@@ -8,6 +8,7 @@ import { Shutdown } from '../../../../node/daemon/shutdown/shutdown.ts'
 import type { Node, NodeStatus, Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../../../node/objects/generated/discovery-v1.ts'
 import { isPodReady, podCondition } from '../../../../node/objects/pods/lifecycle.ts'
+import { grantedTie, tieAnnotation } from '../../../../node/objects/pods/tie.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { KubeletBench } from '../../../support/kubelet-bench.ts'
 
@@ -109,6 +110,19 @@ describe('daemon / shutdown', () => {
       deepEqual([stops(), pod?.metadata.deletionTimestamp, pod?.status?.phase], [['web'], undefined, 'Running'])
     })
   }
+
+  it('a tied Pod and the rest of its application are not deleted', async () => {
+    for (const [name, application] of [['db', 'shop'], ['web', 'shop'], ['blog', 'blog']] as const) {
+      await run(name, {}, 'ReplicaSet')
+      bench.api.change(`/api/v1/namespaces/default/pods/${name}`, (pod: Pod) => {
+        const annotations = name === 'db' ? { [tieAnnotation]: grantedTie(pod) } : {}
+        return { ...pod, metadata: { ...pod.metadata, annotations, labels: { 'app.kubernetes.io/part-of': application } } }
+      })
+    }
+    await eventually('the labels', () => bench.kubelet.pods()?.every(({ pod }) => pod.metadata.labels !== undefined))
+    await shutDown()
+    deepEqual(bench.api.all<Pod>('/api/v1/pods').map(({ metadata }) => metadata.name), ['db', 'web'])
+  })
 
   it('starts nothing meanwhile; once it is cancelled all runs, and no Pod says that it is disrupted', async () => {
     await run('bare')

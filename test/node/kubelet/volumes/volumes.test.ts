@@ -15,6 +15,7 @@ import { makeClaim, makeVolume } from '../../../support/volume-fixtures.ts'
 describe('kubelet / volumes', () => {
   let folder: string
   let volumes: Volumes
+  let tokens: TokenKeeper
   let text = 'one'
   const context: VolumeContext = {
     podAddresses: [], hostAddresses: [], allocatable: {}, signal: new AbortController().signal,
@@ -23,7 +24,8 @@ describe('kubelet / volumes', () => {
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'shoal-volumes-'))
     const api = new FakeApi()
-    volumes = new Volumes({ transport: api, clock: api.clock, metrics: noMetrics, tokens: new TokenKeeper({ transport: api, clock: api.clock }), node: () => undefined }, { podsDirectory: join(folder, 'pods'), volumesDirectory: join(folder, 'claimed'), volatileDirectory: join(folder, 'volatile') })
+    tokens = new TokenKeeper({ transport: api, clock: api.clock })
+    volumes = new Volumes({ transport: api, clock: api.clock, metrics: noMetrics, tokens, node: () => undefined }, { podsDirectory: join(folder, 'pods'), volumesDirectory: join(folder, 'claimed'), volatileDirectory: join(folder, 'volatile') })
   })
   afterEach(async () => {
     await volumes.tearDown('uid-1')
@@ -31,6 +33,18 @@ describe('kubelet / volumes', () => {
   })
   const setUp = (list: PodSpec['volumes'], spec: Partial<PodSpec> = {}): Promise<ReadonlyMap<string, string>> => volumes.setUp(makePod({ ...spec, volumes: list }), context)
 
+  it('has the last token after a reboot at which nobody signs one, until the Pod is gone', async () => {
+    const list = [{ name: 'access', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } }]
+    for (const token of ['first', 'renewed']) {
+      tokens.token = () => Promise.resolve(token)
+      await setUp(list)
+    }
+    rmSync(join(folder, 'volatile'), { recursive: true })
+    tokens.token = () => Promise.reject(new Error('no signer'))
+    equal(readFileSync(join((await setUp(list)).get('access') ?? '', 'token'), 'utf8'), 'renewed')
+    await volumes.tearDown('uid-1')
+    await rejects(setUp(list), /no signer/)
+  })
   it('makes empty folders that every user may write', async () => {
     const path = (await setUp([{ name: 'data', emptyDir: {} }])).get('data') ?? ''
     equal(statSync(path).mode & 0o7777, 0o777)

@@ -1,0 +1,29 @@
+// The copy on disk of a Pod's service account token. With it the Pod starts after a reboot while no machine that
+// signs tokens can be reached. Only root can read it, and it goes with the Pod's folder.
+import { createHash } from 'node:crypto'
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { expecting, ifMissing } from '../../platform/failures.ts'
+
+/** The file for the token at this path of this volume. */
+export function keptTokenFile(podDirectory: string, volume: string, path: string): string {
+  return join(podDirectory, `token-v1-${createHash('sha256').update(`${volume}/${path}`).digest('hex')}`)
+}
+
+/** Undefined if there is none, or a power cut has left the file empty. */
+export async function readKeptToken(file: string): Promise<string | undefined> {
+  const token = await readFile(file, 'utf8').catch(ifMissing(''))
+  return token === '' ? undefined : token
+}
+
+/** No Pod's start waits for an fsync of it, or fails for a full disk: the volume's next refresh tries again. */
+export async function keepToken(file: string, token: string): Promise<void> {
+  if (await readKeptToken(file) === token) return
+  await replace(file, token).catch(expecting(['ENOSPC', 'EDQUOT', 'EROFS'], undefined))
+}
+
+async function replace(file: string, token: string): Promise<void> {
+  await mkdir(dirname(file), { recursive: true })
+  await writeFile(`${file}.new`, token, { mode: 0o600 })
+  await rename(`${file}.new`, file)
+}
