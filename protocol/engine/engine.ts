@@ -252,6 +252,7 @@ class Engine implements PeerEngine {
     if (system === undefined) return
     const large = isLarge(system, this.#smallUpTo)
     this.#spreading.resize(large)
+    this.#roster.membership.agreedLevel(system.level ?? 0)
     for (const gone of this.#roster.agreed(system.peers, this.#nowMs, large)) this.#spreading.forget(gone)
     this.#outbox.works.push(...this.#works.agreed(system.assignments))
   }

@@ -13,6 +13,15 @@ const states = ['alive', 'suspect', 'dead', 'left'] as const
 /** Whether the fields of a message of membership are those of attachment. */
 export const isAttachment = ([kind]: readonly unknown[]): boolean => typeof kind === 'number' && kind >= firstKind
 
+/** A pace is the last field, and optional: versions that do not know it read past it. */
+const packPace = (pace: number | undefined): readonly number[] => (pace === undefined ? [] : [pace])
+const readPace = (value: unknown): { readonly pace?: number } =>
+  (value === undefined ? {} : { pace: count(value, 'pace') })
+
+const packState = ({ peer, state }: StateOf): unknown[] => [peer, states.indexOf(state)]
+const packList = ({ holder, version, heard, left, pace }: HeardList): unknown[] =>
+  [holder, version, heard, left, ...packPace(pace)]
+
 /** A message as the list that goes into a frame; its kind comes first. */
 export function packAttachment(m: AttachmentMessage): unknown[] {
   const kind = firstKind + attachmentKinds.indexOf(m.kind)
@@ -20,11 +29,11 @@ export function packAttachment(m: AttachmentMessage): unknown[] {
     case 'heartbeat':
       return [kind, m.sequence, m.seen, m.roundTripMs, m.leaves]
     case 'memberStates':
-      return [kind, m.sequence, m.isCutOff, m.from, m.to, m.states.map(({ peer, state }) => [peer, states.indexOf(state)])]
+      return [kind, m.sequence, m.isCutOff, m.from, m.to, m.states.map(packState), ...packPace(m.pace)]
     case 'listVersions':
       return [kind, m.versions.map(({ holder, version }) => [holder, version]), m.isStarting]
     case 'heardLists':
-      return [kind, m.lists.map(({ holder, version, heard, left }) => [holder, version, heard, left]), m.isComplete]
+      return [kind, m.lists.map(packList), m.isComplete]
     default:
       return unreachable(m, 'message of attachment')
   }
@@ -42,7 +51,12 @@ function readVersion(value: unknown): ListVersion {
 
 function readList(value: unknown): HeardList {
   const f = list(value, 'list', 4)
-  return { ...readVersion(f), heard: listOf(f[2], 'heard', maxMachines, named), left: listOf(f[3], 'left', maxMachines, named) }
+  return {
+    ...readVersion(f),
+    heard: listOf(f[2], 'heard', maxMachines, named),
+    left: listOf(f[3], 'left', maxMachines, named),
+    ...readPace(f[4]),
+  }
 }
 
 /** Throws MessageError for what is no such message. */
@@ -55,6 +69,7 @@ export function readAttachment(f: readonly unknown[]): AttachmentMessage {
       return {
         kind, sequence: count(f[1], 'sequence'), isCutOff: flag(f[2], 'cut off'), from: count(f[3], 'from'), to: count(f[4], 'to'),
         states: listOf(f[5], 'states', maxMachines, readState),
+        ...readPace(f[6]),
       }
     case 'listVersions':
       return { kind, versions: listOf(f[1], 'versions', maxPeersInList, readVersion), isStarting: flag(f[2], 'starting') }

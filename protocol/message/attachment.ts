@@ -26,6 +26,8 @@ export interface MemberStates {
   readonly from: number
   readonly to: number
   readonly states: readonly StateOf[]
+  /** In an answer: the next heartbeat is wanted so many times later than usual. Absent for 1. */
+  readonly pace?: number
 }
 
 export interface ListVersion {
@@ -37,6 +39,8 @@ export interface ListVersion {
 export interface HeardList extends ListVersion {
   readonly heard: readonly PeerId[]
   readonly left: readonly PeerId[]
+  /** The slowest pace of their heartbeats, and so how late they notice that the holder is gone. Absent for 1. */
+  readonly pace?: number
 }
 
 export type AttachmentMessage =

@@ -6,6 +6,7 @@ import type { AttachmentMessage, MemberStates } from '../../message/attachment.t
 import { RoundTrips } from '../round-trips.ts'
 import type { ConnectionLoss, Member } from '../types.ts'
 import { type Placed, rankHolders } from './choice.ts'
+import { paceIn } from './heartbeat-pace.ts'
 import type { SideDeps } from './holder-side.ts'
 import {
   attachedHolders, avoidedMs, cutOffMs, heartbeatAgainMs, heartbeatLateMs, heartbeatMs, holdersDeadMs, holderSilentMs, holderSilentRoundTrips,
@@ -50,6 +51,8 @@ export class AttachedSide {
   #nextMs: BootMs = 0
   #answeredMs: BootMs | undefined
   #hasLeft = false
+  /** As the last answer of its holder asked. It holds while another is looked for, as that may be overloaded too. */
+  #pace = 1
 
   constructor(deps: AttachedSideDeps) {
     this.#deps = deps
@@ -100,7 +103,7 @@ export class AttachedSide {
     if (nowMs < this.#nextMs) return
     const { asked } = this.#wait ?? this.#begin(nowMs)
     for (const holder of asked) this.#beat(holder, nowMs)
-    this.#nextMs = nowMs + heartbeatAgainMs + this.#farthestMs(asked)
+    this.#nextMs = nowMs + heartbeatAgainMs * this.#pace + this.#farthestMs(asked)
   }
 
   dueMs(): BootMs {
@@ -140,8 +143,8 @@ export class AttachedSide {
     this.#rival = undefined
     this.#told.startOver()
     const { runMs } = this.#deps.time
-    if (!wait.isCutOff && runMs - wait.sinceMs >= cutOffMs) this.#cutOff(wait, nowMs)
-    if (runMs - wait.sinceMs >= holdersDeadMs) this.#giveHoldersUp(nowMs)
+    if (!wait.isCutOff && runMs - wait.sinceMs >= cutOffMs * this.#pace) this.#cutOff(wait, nowMs)
+    if (runMs - wait.sinceMs >= holdersDeadMs * this.#pace) this.#giveHoldersUp(nowMs)
     const width = this.#answeredMs === undefined ? undefined : searchWidths[wait.round]
     wait.round++
     wait.asked = this.#order().slice(0, width ?? 1)
@@ -164,7 +167,8 @@ export class AttachedSide {
 
   #patienceMs(asked: readonly PeerId[], round: number): number {
     const isSlow = this.#answeredMs === undefined || round > searchWidths.length
-    return (isSlow ? searchSlowMs : holderSilentMs) * this.#deps.time.patience + holderSilentRoundTrips * this.#farthestMs(asked)
+    const patience = Math.max(this.#deps.time.patience, this.#pace)
+    return (isSlow ? searchSlowMs : holderSilentMs) * patience + holderSilentRoundTrips * this.#farthestMs(asked)
   }
 
   #farthestMs(holders: readonly PeerId[]): number {
@@ -207,7 +211,8 @@ export class AttachedSide {
     const isBetter = isAnswer && from === this.#rival && !message.isCutOff
     if (isBetter || (endsWait && this.#holder === undefined)) this.#attach(from)
     if (from !== this.#holder) return
-    if (endsWait) this.#answered(nowMs)
+    if (endsWait) this.#answered(paceIn(message), nowMs)
+    else if (isBetter) this.#speedUpTo(paceIn(message))
     this.#believe(message, nowMs)
   }
 
@@ -219,11 +224,18 @@ export class AttachedSide {
     this.#choose()
   }
 
-  #answered(nowMs: BootMs): void {
-    if (nowMs - (this.#answeredMs ?? nowMs) > heartbeatMs + heartbeatLateMs) this.#deps.wasMissed()
+  #answered(pace: number, nowMs: BootMs): void {
+    if (nowMs - (this.#answeredMs ?? nowMs) > (heartbeatMs + heartbeatLateMs) * this.#pace) this.#deps.wasMissed()
     this.#answeredMs = nowMs
     this.#wait = undefined
-    this.#nextMs = this.#sentMs + heartbeatMs
+    this.#pace = pace
+    this.#nextMs = this.#sentMs + heartbeatMs * pace
+  }
+
+  /** The next heartbeat was planned for the former holder, and the new one may expect it sooner. */
+  #speedUpTo(pace: number): void {
+    this.#pace = Math.min(this.#pace, pace)
+    this.#nextMs = Math.min(this.#nextMs, this.#sentMs + heartbeatMs * pace)
   }
 
   #believe(message: MemberStates, nowMs: BootMs): void {

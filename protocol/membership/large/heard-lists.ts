@@ -2,6 +2,7 @@
 // who has a newer one, and two holders that cannot reach each other still learn the other's. It sends nothing and judges nobody.
 import type { PeerId } from '../../base/ids.ts'
 import type { HeardList, ListVersion } from '../../message/attachment.ts'
+import { paceField, paceIn } from './heartbeat-pace.ts'
 
 interface Kept {
   readonly list: HeardList
@@ -16,6 +17,7 @@ export class HeardLists {
   /** The own list as the others were told it. */
   #published: HeardList
   #isStale = true
+  #pace = 1
 
   constructor(self: PeerId, firstVersion: number) {
     this.#published = { holder: self, version: firstVersion, heard: [], left: [] }
@@ -39,10 +41,22 @@ export class HeardLists {
     this.#isStale = true
   }
 
+  /** Changes the pace of the own list. */
+  notePace(pace: number): void {
+    if (pace !== this.#pace) this.#isStale = true
+    this.#pace = pace
+  }
+
+  /** The pace of another holder's machines. */
+  paceOf(holder: PeerId): number {
+    return paceIn(this.#others.get(holder)?.list ?? {})
+  }
+
   /** The own list under a new version. */
   publish(): HeardList {
     const { holder, version } = this.#published
-    this.#published = { holder, version: version + 1, heard: [...this.#heard], left: [...this.#left] }
+    const machines = { heard: [...this.#heard], left: [...this.#left] }
+    this.#published = { holder, version: version + 1, ...machines, ...paceField(this.#pace) }
     this.#isStale = false
     return this.#published
   }

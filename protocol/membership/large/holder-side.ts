@@ -6,8 +6,10 @@ import { arrivalMs, farthestMs } from '../limits.ts'
 import type { Member, MemberState } from '../types.ts'
 import { Deadlines } from './deadlines.ts'
 import { HeardLists } from './heard-lists.ts'
+import { HeartbeatPace, paceField } from './heartbeat-pace.ts'
 import {
-  compareListsMs, heartbeatLateMs, heartbeatLateRoundTrips, heartbeatMs, holderSilentRoundTrips, listPauseMs, orphanedMs, pushEachMs, pushPauseMs, reconnectMs,
+  compareListsMs, heartbeatLateMs, heartbeatLateRoundTrips, heartbeatMs, holderSilentMs, holderSilentRoundTrips,
+  listPauseMs, orphanedMs, pushEachMs, pushPauseMs, reconnectMs,
 } from './limits.ts'
 import type { OwnTime } from './own-time.ts'
 import { StateFeed } from './state-feed.ts'
@@ -26,6 +28,7 @@ export class HolderSide {
   readonly #lists: HeardLists
   readonly #verdicts: Verdicts
   readonly #feed: StateFeed
+  readonly #pace = new HeartbeatPace()
   /** The other holders and the witnesses. */
   readonly #holders = new Map<PeerId, MemberState>()
   /** When the lists of those that are gone count no more. */
@@ -113,7 +116,9 @@ export class HolderSide {
   }
 
   #orphan(holder: PeerId): void {
-    this.#orphaned.set(holder, this.#deps.time.runMs + orphanedMs * this.#deps.time.patience)
+    const { runMs, patience } = this.#deps.time
+    const noticedLaterMs = (this.#lists.paceOf(holder) - 1) * (heartbeatMs + holderSilentMs)
+    this.#orphaned.set(holder, runMs + orphanedMs * patience + noticedLaterMs)
   }
 
   #count(): void {
@@ -149,8 +154,9 @@ export class HolderSide {
     const farMs = Math.min(farthestMs, roundTripMs)
     const lateMs = heartbeatLateMs * this.#verdicts.patienceWith(machine, nowMs) + heartbeatLateRoundTrips * farMs
     this.#roundTripsMs.set(machine, farMs)
-    this.#silent.set(machine, this.#deps.time.runMs + heartbeatMs + lateMs)
-    this.#deps.send(machine, { kind: 'memberStates', sequence, isCutOff: this.#isCutOff, ...this.#feed.since(seen) })
+    this.#silent.set(machine, this.#deps.time.runMs + heartbeatMs * this.#pace.tolerated + lateMs)
+    const told = { ...this.#feed.since(seen), ...paceField(this.#pace.asked) }
+    this.#deps.send(machine, { kind: 'memberStates', sequence, isCutOff: this.#isCutOff, ...told })
   }
 
   #take(lists: readonly HeardList[], isComplete: boolean, nowMs: BootMs): void {
@@ -168,7 +174,8 @@ export class HolderSide {
     const silentMs = this.#silent.of(machine)
     if (silentMs === undefined) return
     const { time } = this.#deps
-    const waitMs = reconnectMs * time.patience + holderSilentRoundTrips * this.roundTripMs(machine)
+    const patience = Math.max(time.patience, this.#pace.tolerated)
+    const waitMs = reconnectMs * patience + holderSilentRoundTrips * this.roundTripMs(machine)
     this.#silent.set(machine, Math.min(silentMs, time.runMs + waitMs))
   }
 
@@ -177,7 +184,10 @@ export class HolderSide {
     return this.#roundTripsMs.get(machine) ?? 0
   }
 
-  tick(nowMs: BootMs, hasQuorum: boolean): void {
+  /** `mayPace`: all holders know paces. One that did not would give the machines of a dead holder too little time. */
+  tick(nowMs: BootMs, hasQuorum: boolean, mayPace = false): void {
+    if (mayPace) this.#pace.review(this.#verdicts.load, nowMs)
+    this.#lists.notePace(this.#pace.tolerated)
     this.#hasQuorum = hasQuorum
     const hasPassed = (atMs: number): boolean => this.#deps.time.hasPassed(atMs)
     if (nowMs >= this.#settledMs) this.#inherited = undefined
@@ -186,7 +196,7 @@ export class HolderSide {
       this.#verdicts.review(machine, nowMs)
     }
     for (const holder of this.#orphaned.take(hasPassed)) for (const machine of this.#lists.drop(holder)) this.#verdicts.review(machine, nowMs)
-    this.#verdicts.tick(nowMs)
+    this.#verdicts.tick(nowMs, this.#pace.tolerated)
     if (nowMs >= this.#listDueMs) this.#publish(nowMs)
     if (nowMs >= this.#nextMs.compare) this.#compare(nowMs)
     if (nowMs >= this.#pushDueMs) this.#push(nowMs)
@@ -225,7 +235,7 @@ export class HolderSide {
   #push(nowMs: BootMs): void {
     const { own } = this.#lists
     const message = { kind: 'memberStates', sequence: 0, isCutOff: this.#isCutOff, ...this.#feed.since(this.#pushed.twice) } as const
-    this.#nextMs.push = nowMs + Math.max(pushPauseMs, own.size * pushEachMs)
+    this.#nextMs.push = nowMs + Math.max(pushPauseMs, own.size * pushEachMs) * this.#pace.asked
     this.#pushed = { once: message.to, twice: this.#pushed.once }
     for (const machine of own) this.#deps.send(machine, message)
   }

@@ -49,3 +49,22 @@ export const compareListsMs = 1_000
 /** A holder tells its machines of changes at most this often, and no more than one machine in `pushEachMs` on average. */
 export const pushPauseMs = 200
 export const pushEachMs = 4
+
+/** When an overloaded holder slows heartbeats down, and how far. */
+export const paceLimits = {
+  /** Heartbeats and their timeouts take at most so many times as long: a machine that died must still be found. */
+  slowest: 4,
+  /** The heartbeats of fewer machines are no load worth slower healing. */
+  leastMachines: 20,
+  /** The load is judged over periods of this length. */
+  reviewMs: 5_000,
+  /** A holder is overloaded if it was late for this share of a period. */
+  lateShare: 0.3,
+  /** It also is if this share of the machines, and at least so many, were missed and heard again in a period. */
+  falseAlarmShare: 0.05,
+  leastFalseAlarms: 5,
+  /** A machine that was dead for longer was really away. */
+  falseAlarmMostMs: 20_000,
+  /** Time without overload for each step back. Longer than the slowest heartbeat with its timeout. */
+  calmMs: 15_000,
+} as const

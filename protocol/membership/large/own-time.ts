@@ -9,6 +9,7 @@ export class OwnTime {
   #tickedMs: BootMs | undefined
   #stoodStillMs = 0
   #unreadMs = 0
+  #lateMs = 0
 
   /** `restedMs`: so long the caller slept on purpose. True if the tick is late. */
   tick(nowMs: BootMs, restedMs: number): boolean {
@@ -16,9 +17,15 @@ export class OwnTime {
     const isLate = gapMs > lateTickMs
     this.#tickedMs = nowMs
     if (isLate) this.#health.late(gapMs, nowMs)
+    if (isLate) this.#lateMs += gapMs
     if (gapMs >= stallMs) this.#stoodStillMs += gapMs
     this.#unreadMs = isLate && gapMs < stallMs ? gapMs : 0
     return isLate
+  }
+
+  /** By how much all its ticks together were late. */
+  get lateMs(): number {
+    return this.#lateMs
   }
 
   /** How long this machine has run. */

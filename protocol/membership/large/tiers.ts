@@ -3,6 +3,7 @@
 // the other's probes, and a holder gives machines as much time to attach as it gives newcomers.
 import type { BootMs, PeerId } from '../../base/ids.ts'
 import { type AttachmentMessage, isAttachmentMessage } from '../../message/attachment.ts'
+import { servingLevel } from '../../message/limits.ts'
 import type { MembershipMessage } from '../../message/membership.ts'
 import type { ConnectionLoss, Member, MembershipMachine } from '../types.ts'
 import { AttachedSide } from './attached-side.ts'
@@ -42,6 +43,7 @@ export class Tiers {
   #changed = new Map<PeerId, Member>()
   #cachedMembers: readonly Member[] | undefined
   #hasTicked = false
+  #level = 0
   /** A large cluster's table that came before the first tick, when the time was not known. */
   #early: readonly Listed[] | undefined
 
@@ -88,6 +90,11 @@ export class Tiers {
       this.#attachedSide?.forget(peer)
       this.#changed.delete(peer)
     }
+  }
+
+  /** The cluster has agreed on this feature level. */
+  agreedLevel(level: number): void {
+    this.#level = level
   }
 
   #asSmall(others: readonly Listed[], nowMs: BootMs): void {
@@ -148,7 +155,7 @@ export class Tiers {
     if (this.#early !== undefined) this.#asHolder(this.#early, nowMs)
     this.#early = undefined
     this.#swim.tick(nowMs, restedMs, watched)
-    this.#holderSide?.tick(nowMs, hasQuorum)
+    this.#holderSide?.tick(nowMs, hasQuorum, this.#level >= servingLevel)
     this.#attachedSide?.tick(nowMs, isLate)
   }
 

@@ -6,7 +6,8 @@ import { arrivalMs } from '../limits.ts'
 import type { Member, MemberState } from '../types.ts'
 import { Deadlines } from './deadlines.ts'
 import type { HeardLists } from './heard-lists.ts'
-import { unheardDeadMs } from './limits.ts'
+import type { Load } from './heartbeat-pace.ts'
+import { paceLimits, unheardDeadMs } from './limits.ts'
 import type { OwnTime } from './own-time.ts'
 
 /** A member of which only the state is known here; its addresses are those of the agreed table. */
@@ -23,11 +24,18 @@ export class Verdicts {
   readonly #expected = new Deadlines()
   readonly #suspects = new Deadlines()
   readonly #latecomers = new Latecomers()
+  #falseAlarms = 0
+  #pace = 1
 
   constructor(lists: HeardLists, time: OwnTime, changed: (member: Member) => void) {
     this.#lists = lists
     this.#time = time
     this.#changed = changed
+  }
+
+  /** What the pace of heartbeats goes by. */
+  get load(): Load {
+    return { machines: this.#members.size, lateMs: this.#time.lateMs, falseAlarms: this.#falseAlarms }
   }
 
   has(peer: PeerId): boolean {
@@ -64,7 +72,7 @@ export class Verdicts {
 
   /** How many times longer than usual its heartbeats may take. */
   patienceWith(peer: PeerId, nowMs: BootMs): number {
-    return Math.max(this.#time.patience, this.#latecomers.times(peer, nowMs))
+    return Math.max(this.#time.patience, this.#pace, this.#latecomers.times(peer, nowMs))
   }
 
   /** A list has it otherwise than before. */
@@ -73,12 +81,16 @@ export class Verdicts {
     if (member === undefined) return
     if (this.#lists.isHeard(peer)) {
       if (member.state === 'suspect') this.#latecomers.refuted(peer, nowMs - member.sinceMs, nowMs)
+      const wasMissed = member.state === 'suspect' || member.state === 'dead'
+      if (wasMissed && nowMs - member.sinceMs <= paceLimits.falseAlarmMostMs) this.#falseAlarms++
       this.#move(member, 'alive', nowMs)
     } else if (this.#lists.hasLeft(peer)) this.#move(member, 'left', nowMs)
     else if (member.state === 'alive' && this.#expected.of(peer) === undefined) this.#move(member, 'suspect', nowMs)
   }
 
-  tick(nowMs: BootMs): void {
+  /** `pace`: the slowest that this holder tolerates. */
+  tick(nowMs: BootMs, pace: number): void {
+    this.#pace = pace
     const time = this.#time
     for (const peer of this.#expected.take((atMs) => time.hasPassed(atMs))) this.review(peer, nowMs)
     const longerMs = this.#longerMs
@@ -92,9 +104,9 @@ export class Verdicts {
     return this.#time.toBootMs(Math.min(this.#expected.earliestMs, this.#suspects.earliestMs + this.#longerMs))
   }
 
-  /** What suspects get on top while this holder is late itself. */
+  /** What suspects get on top while this holder is late itself, or has slowed heartbeats down. */
   get #longerMs(): number {
-    return unheardDeadMs * (this.#time.patience - 1)
+    return unheardDeadMs * (Math.max(this.#time.patience, this.#pace) - 1)
   }
 
   #move({ peer, state: before }: Member, state: MemberState, nowMs: BootMs): void {
