@@ -51,6 +51,12 @@ export const brakeLeastPeers = 10
 /** How long evictions wait after many peers died at once. */
 export const brakeHoldMs = 60_000
 
+/**
+ * From `brakeLeastPeers` on, only this share of the machines, and at least so many, begin to lose their Pods in one
+ * period. Further dead machines wait for their turn.
+ */
+export const evictionRate = { periodMs: 10_000, share: 0.01, leastMachines: 3 } as const
+
 /** Silence of a kubelet that is no known member before its node counts as gone. */
 export const heartbeatLimitMs = 40_000
 

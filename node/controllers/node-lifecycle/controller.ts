@@ -22,6 +22,7 @@ import { lastingClaimKeysOf } from '../../objects/volumes/claims.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { heartbeatLimitMs, outageLookMs, takeoverPollMs } from '../limits.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
+import { EvictionRate } from './eviction-rate.ts'
 import { Outages } from './outages.ts'
 import { brakeUntilMs, evictionOf, healthOf, mayForget, memberOf, type NodeHealth, planTaints, reachable, taintsAgainst, taintsAgainstTied, toldConditions, unknownConditions } from './plan.ts'
 import { Retainer } from './retainer.ts'
@@ -52,6 +53,7 @@ class NodeLifecycleController implements Controller {
   readonly #retainer: Retainer
   readonly #taintTimes: TaintTimes
   readonly #outages: Outages
+  readonly #rate = new EvictionRate()
   /** When a lease's renewal was first seen here; leases count only for nodes that are no members. */
   readonly #renewals = new Map<string, { readonly renewTime: string; readonly seenMs: number }>()
   #members: { readonly all: readonly MemberView[]; readonly byName: ReadonlyMap<string, readonly MemberView[]> } | undefined
@@ -195,6 +197,7 @@ class NodeLifecycleController implements Controller {
     const others = isOutage ? [] : all.filter((pod) => !unique.includes(pod))
     const bootMs = this.#deps.clock.bootMs()
     const brakeMs = brakeUntilMs(this.#membership.members(), bootMs)
+      ?? this.#turnAtMs(node, [...others, ...unique], bootMs)
     const isHeld = brakeMs !== undefined && brakeMs > bootMs
     const absence = this.#retainer.absenceOf(node, this.#memberOf(node.metadata.name ?? ''), all)
     // Endpoints first: a Pod that cannot answer must leave every Service before anything else is done about it.
@@ -215,6 +218,13 @@ class NodeLifecycleController implements Controller {
     const against = taintsAgainst(pod, node, taints) ?? []
     if (absence === undefined) return against
     return deletingTaints(pod, against, absence, this.#deps.defaultTolerationSeconds ?? 0)
+  }
+
+  /** Undefined if the node need not wait for a turn. One that has nothing to evict takes none. */
+  #turnAtMs(node: Node, pods: readonly Pod[], bootMs: number): number | undefined {
+    const member = this.#memberOf(node.metadata.name ?? '')
+    if (member === undefined || !pods.some((pod) => this.#isDue(pod, node))) return undefined
+    return this.#rate.heldUntilMs(member, this.#membership.members(), bootMs)
   }
 
   #isDue(pod: Pod, node: Node, absence?: Absence): boolean {
