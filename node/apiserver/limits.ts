@@ -100,6 +100,9 @@ export const answerPieceBytes = 256 * 1024
 export const maxFieldManagerBytes = 128
 /** Longest wait of a request for a place in its priority level; then it is answered 429. */
 export const flowWaitMs = 15_000
+/** Retry-After grows by a second for so many requests that wait or were just refused, up to the most. */
+export const retriesPerSecond = 50
+export const retryAfterMaxSeconds = 30
 /** Shares that the reference's own priority levels have together: one of a user's gets what it would get beside them. */
 export const referenceShares = 245
 /** Bytes of a watch or a stream that may wait for a slow client; more closes the connection. */

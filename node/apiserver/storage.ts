@@ -16,8 +16,9 @@ import type { StateReader, StoredValue } from '../store/types.ts'
 import type { Transaction, TransactionResult } from '../../protocol/message/transaction.ts'
 import type { Staleness } from './call.ts'
 import { DecodedObjects } from './bodies/decoded-objects.ts'
+import { RetryAfter } from './flow/retry-after.ts'
 import { barrierTimeoutMs, commitTimeoutMs, versionWaitMs } from './limits.ts'
-import { requestTimeout, serviceUnavailable, tooLargeVersion, tooManyRequests } from './status.ts'
+import { requestTimeout, serviceUnavailable, tooLargeVersion } from './status.ts'
 
 const diskFullText = "this peer's disk is full, so it takes no part in writes and its copy is old; free space on it, or ask another peer"
 const behindText = 'this peer is still catching up with the others; ask another, or again in a moment'
@@ -57,6 +58,7 @@ export class ConversionNeeded extends Error {
 }
 
 export class Storage {
+  readonly #retries: RetryAfter
   readonly store: StateReader
   readonly #deps: StorageDeps
   readonly #whole: Storage | undefined
@@ -71,6 +73,7 @@ export class Storage {
 
   /** `whole`: the storage of which this one shows a part. */
   constructor(deps: StorageDeps, whole?: Storage) {
+    this.#retries = whole === undefined ? new RetryAfter(deps.clock) : whole.#retries
     this.#deps = deps
     this.store = deps.store
     this.#whole = whole
@@ -241,7 +244,7 @@ export class Storage {
           throw serviceUnavailable(noMajorityText, 0)
         case 'behind': throw serviceUnavailable(behindText)
         case 'diskFull': throw serviceUnavailable(disksIn(error) ?? diskFullText, 0)
-        case 'overloaded': throw tooManyRequests()
+        case 'overloaded': throw this.#retries.refusal()
         case 'maybe': throw requestTimeout(disksIn(error) ?? 'the write was not confirmed in time and may still be applied')
         case 'removed': throw serviceUnavailable('this peer was removed from the cluster; ask another')
         case 'stopped': throw serviceUnavailable('this peer is stopping; ask another')

@@ -5,6 +5,8 @@
 export class Refused extends Error {
   override readonly name = 'Refused'
   readonly code: number
+  /** How long the server has asked to wait before the next attempt; 0 if it has not. */
+  retryAfterMs = 0
 
   constructor(code: number, message: string) {
     super(message)
@@ -79,6 +81,7 @@ export async function ask(path: string, options: RequestInit = {}): Promise<Resp
   const answer = await request(path, options)
   if (answer.ok) return answer
   const error = await refusal(answer)
+  error.retryAfterMs = 1_000 * (Number(answer.headers.get('retry-after')) || 0)
   if (answer.status === 401) for (const listener of [...ended]) listener()
   throw error
 }

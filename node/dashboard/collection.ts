@@ -2,6 +2,7 @@
 // shows it subscribes; the watch ends some seconds after the last has left. Changes are told in bundles, a few times a second.
 // They come whole, or as the rows that the server makes for kubectl, which it does for every kind.
 import { useLayoutEffect, useReducer } from 'preact/hooks'
+import { BackOff } from '../base/back-off.ts'
 import { ask, read, Refused } from './api.ts'
 import type { Item } from './objects.ts'
 
@@ -11,8 +12,7 @@ const bundleMs = 150
 const bundleMsEach = 0.1
 /** A collection nobody shows stays live this long, since people go back and forth. */
 const lingerMs = 10_000
-const firstRetryMs = 500
-const longestRetryMs = 8_000
+const retryLimits = { firstMs: 500, maxMs: 8_000 }
 
 interface List {
   readonly metadata: { readonly resourceVersion: string }
@@ -113,12 +113,11 @@ export class Collection<T extends Item> {
   }
 
   async #run({ signal }: AbortController): Promise<void> {
-    for (let waitMs = firstRetryMs; !signal.aborted; waitMs = Math.min(waitMs * 2, longestRetryMs)) {
+    const backOff = new BackOff({ jitter: Math.random }, retryLimits)
+    while (!signal.aborted) {
       try {
         const version = await this.#list(signal)
-        waitMs = firstRetryMs
-        await this.#watch(version, signal)
-        continue
+        await this.#watch(version, signal, () => backOff.reset())
       } catch (error) {
         if (signal.aborted) return
         if (error instanceof Refused && [401, 403, 404].includes(error.code)) {
@@ -130,8 +129,8 @@ export class Collection<T extends Item> {
         }
         this.trouble = error instanceof Refused ? error.message : 'no peer answers at this address'
         this.#tell()
+        await new Promise((resolve) => setTimeout(resolve, backOff.nextMs(error)))
       }
-      await new Promise((resolve) => setTimeout(resolve, waitMs))
     }
   }
 
@@ -147,9 +146,10 @@ export class Collection<T extends Item> {
   }
 
   /** Ends when the server ends the watch. */
-  async #watch(version: string, signal: AbortSignal): Promise<void> {
+  async #watch(version: string, signal: AbortSignal, accepted: () => void): Promise<void> {
     const mark = this.#path.includes('?') ? '&' : '?'
     const answer = await ask(`${this.#path}${mark}watch=true&allowWatchBookmarks=true&resourceVersion=${version}`, { signal, headers: { accept: this.#form.accept } })
+    accepted()
     if (answer.body === null) return
     const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader()
     let rest = ''

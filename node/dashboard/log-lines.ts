@@ -1,5 +1,6 @@
 // The lines of one container's log, followed: each with its time, by which the log goes on after a connection was lost, and no line
 // comes twice. It ends when the Pod is gone.
+import { BackOff } from '../base/back-off.ts'
 import { ask, Refused } from './api.ts'
 import { kinds, pathOf } from './objects.ts'
 
@@ -21,8 +22,7 @@ export interface LogEvents {
   readonly tell: (state: string) => void
 }
 
-const firstRetryMs = 1_000
-const longestRetryMs = 8_000
+const retryLimits = { firstMs: 1_000, maxMs: 8_000 }
 
 /** Divides what has arrived into whole lines and the beginning of the next one. */
 export function linesIn(text: string): { readonly lines: readonly Line[]; readonly rest: string } {
@@ -46,13 +46,14 @@ export function logPath({ namespace, pod, container }: Source, more: { readonly 
 /** Follows a log until `signal` ends it. Never rejects. */
 export async function followLog(source: Source, tailLines: number, signal: AbortSignal, { take, tell }: LogEvents): Promise<void> {
   let last = ''
-  let waitMs = firstRetryMs
+  const backOff = new BackOff({ jitter: Math.random }, retryLimits)
   while (!signal.aborted) {
+    let failure: unknown
     try {
       await readOnce(logPath(source, last === '' ? { follow: 'true', tailLines: String(tailLines) } : { follow: 'true', sinceTime: last }), signal, (lines) => {
         const fresh = lines.filter(({ time }) => time === '' || time > last)
         last = fresh.findLast(({ time }) => time !== '')?.time ?? last
-        waitMs = firstRetryMs
+        backOff.reset()
         tell('')
         take(fresh)
       })
@@ -63,10 +64,10 @@ export async function followLog(source: Source, tailLines: number, signal: Abort
         tell(error.code === 404 ? 'This Pod is gone.' : error.message)
         return
       }
+      failure = error
       tell(error instanceof Refused ? `Waiting: ${error.message}` : 'The connection was lost. The log goes on as soon as a peer answers.')
     }
-    await new Promise((resolve) => setTimeout(resolve, waitMs))
-    waitMs = Math.min(waitMs * 2, longestRetryMs)
+    await new Promise((resolve) => setTimeout(resolve, backOff.nextMs(failure)))
   }
 }
 

@@ -46,7 +46,7 @@ export interface BenchOptions {
   readonly home: string | undefined
   /** How many hollow machines the real cluster of `bench size` has. */
   readonly machines?: number
-  /** Which stages of `bench api` or layouts of `bench uptime` run. */
+  /** Which stages of `bench api`, parts of `bench size` or layouts of `bench uptime` run. */
   readonly only?: string
   /** From which `bench uptime` draws its sequences of faults. */
   readonly seed?: number

@@ -58,7 +58,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/works': ['node/acme', 'node/copies', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
   'node/cli': ['node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
   // Only what apiserver/dashboard/files.ts serves to browsers.
-  'node/dashboard': ['node/objects'],
+  'node/dashboard': ['node/base', 'node/objects'],
   'node/daemon': ['node/copies', 'node/tunnel', 'protocol/paths', 'node/backup', 'node/backup/state', 'node/undo', 'node/upgrade', 'node/works', 'node/base', 'node/platform', 'node/telemetry', 'node/config', 'node/objects', 'node/store', 'node/peer', 'node/identity', 'node/resources', 'node/apiserver', 'node/client', 'node/kubelet', 'node/network', 'protocol/base', 'protocol/message', 'protocol/engine', 'node:*'],
   'node/main.ts': ['node/start.ts', 'node/platform', 'node:*'],
   'node/start.ts': ['node/daemon', 'node/config', 'node/cli', 'node/platform', 'node/base', 'node/telemetry', 'node:*'],

@@ -38,6 +38,7 @@ const libraries: { readonly [address: string]: Library } = {
   'why.js': shared('why/for-pages.ts'),
   'answer.js': shared('why/answer.ts'),
   'near-labels.js': shared('why/near-labels.ts'),
+  'back-off.js': { name: '(?:\\.\\./)+base/back-off.ts', file: () => join(pages, '../base/back-off.ts') },
   'yaml.js': { name: 'js-yaml', file: () => join(dirname(resolve('js-yaml')), 'browser/js-yaml.esm.min.mjs') },
 }
 

@@ -10,9 +10,9 @@ import { flowWaitMs, maxReadsInFlight, maxWritesInFlight, referenceShares } from
 import type { RequestInfo } from '../request-info.ts'
 import { allObjects, findObject } from '../rest.ts'
 import type { Rest } from '../rest.ts'
-import { tooManyRequests } from '../status.ts'
 import { flowOf } from './matching.ts'
 import type { Flow } from './matching.ts'
+import { RetryAfter } from './retry-after.ts'
 
 const group = 'flowcontrol.apiserver.k8s.io'
 
@@ -22,7 +22,10 @@ interface Level {
   taken: number
   /** Those who wait, by flow; the flow whose turn it is comes first. */
   readonly waiting: Map<string, Release[]>
+  readonly retries: RetryAfter
 }
+
+const queuedIn = ({ waiting }: Level): number => waiting.values().reduce((sum, one) => sum + one.length, 0)
 
 export class FlowControl {
   readonly #rest: Pick<Rest, 'storage' | 'kinds'>
@@ -42,7 +45,7 @@ export class FlowControl {
     const found = flow === undefined ? undefined : findObject(this.#rest, group, 'prioritylevelconfigurations', '', flow.level)
     const limited = objectIn(found, 'spec', 'limited')
     if (flow === undefined || stringIn(found, 'spec', 'type') !== 'Limited') return undefined
-    const level = this.#levels.get(flow.level) ?? { taken: 0, waiting: new Map() }
+    const level = this.#levels.get(flow.level) ?? { taken: 0, waiting: new Map(), retries: new RetryAfter(this.#clock) }
     this.#levels.set(flow.level, level)
     if (level.taken < this.#seats(limited)) {
       level.taken++
@@ -50,9 +53,9 @@ export class FlowControl {
     }
     const queuing = objectIn(limited, 'limitResponse', 'queuing')
     const waiting = level.waiting.get(flow.key) ?? []
-    const all = [...level.waiting.values()].reduce((sum, one) => sum + one.length, 0)
+    const all = queuedIn(level)
     const [queues, hand, length] = [numberIn(queuing, 'queues') ?? 0, numberIn(queuing, 'handSize') ?? 0, numberIn(queuing, 'queueLengthLimit') ?? 0]
-    if (waiting.length >= hand * length || all >= queues * length) throw tooManyRequests()
+    if (waiting.length >= hand * length || all >= queues * length) throw level.retries.refusal(all)
     level.waiting.set(flow.key, waiting)
     return this.#wait(flow, level, waiting)
   }
@@ -73,7 +76,7 @@ export class FlowControl {
       const timer = this.#clock.after(flowWaitMs, () => {
         waiting.splice(waiting.indexOf(begin), 1)
         if (waiting.length === 0) level.waiting.delete(flow.key)
-        reject(tooManyRequests())
+        reject(level.retries.refusal(queuedIn(level)))
       })
       waiting.push(begin)
     })

@@ -10,7 +10,7 @@ import {
   maxAnswerBytesWaiting, maxBodyBytesWaiting, maxConnections, maxReadsInFlight, maxStrangers, maxWatches, maxWritesInFlight, watchesOfEachNode,
 } from '../limits.ts'
 import { refusedTotal } from '../metrics.ts'
-import { tooManyRequests } from '../status.ts'
+import { RetryAfter } from './retry-after.ts'
 import { Shares } from './shares.ts'
 import { WaitingLine } from './waiting-line.ts'
 
@@ -37,6 +37,7 @@ export class Room {
   readonly #pools = new Map<Limit, Map<string, Shares>>()
   readonly #refused: Counter<'limit'>
   readonly #lines = new Map<Shares, WaitingLine>()
+  readonly #retries = new Map<Shares, RetryAfter>()
   readonly #clock: Clock
 
   constructor(metrics: Metrics, clock: Clock) {
@@ -47,7 +48,7 @@ export class Room {
   /** Takes room for a user; throws 429 if there is none. */
   take(limit: Limit, user: User, amount = 1): Release {
     const release = this.#take(poolOf(user), limit, holderOf(user), amount)
-    if (release === undefined) throw tooManyRequests()
+    if (release === undefined) throw this.#refusal(this.#pool(poolOf(user), limit))
     return release
   }
 
@@ -62,7 +63,7 @@ export class Room {
     return line.wait(holder).then((hasRoom) => {
       if (hasRoom) return this.#releaseOf(pool, holder, 1)
       this.#refused.add({ limit })
-      throw tooManyRequests()
+      throw this.#refusal(pool)
     })
   }
 
@@ -76,6 +77,13 @@ export class Room {
     let sum = 0
     for (const pool of this.#pools.get(limit)?.values() ?? []) sum += pool.taken
     return sum
+  }
+
+  /** Each pool counts for itself: a flood of other users does not make nodes or administrators wait longer. */
+  #refusal(pool: Shares): Error {
+    const retries = this.#retries.get(pool) ?? new RetryAfter(this.#clock)
+    this.#retries.set(pool, retries)
+    return retries.refusal(this.#lines.get(pool)?.length)
   }
 
   #take(name: string, limit: Limit, holder: string, amount: number): Release | undefined {

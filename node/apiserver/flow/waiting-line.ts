@@ -9,10 +9,16 @@ export class WaitingLine {
   readonly #clock: Clock
   /** By whose they are; whose turn it is comes first. */
   readonly #waiting = new Map<string, Set<() => void>>()
+  #length = 0
 
   constructor(pool: Shares, clock: Clock) {
     this.#pool = pool
     this.#clock = clock
+  }
+
+  /** How many requests wait. */
+  get length(): number {
+    return this.#length
   }
 
   /** Resolves with true once a share was taken for `holder`; with false if it has too many waiting, or has waited too long. */
@@ -24,12 +30,14 @@ export class WaitingLine {
       const leave = (hasRoom: boolean): void => {
         timer.cancel()
         own.delete(begin)
+        this.#length--
         if (own.size === 0) this.#waiting.delete(holder)
         resolve(hasRoom)
       }
       const begin = (): void => leave(true)
       const timer = this.#clock.after(flowWaitMs, () => leave(false))
       own.add(begin)
+      this.#length++
     })
   }
 

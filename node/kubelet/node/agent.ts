@@ -1,5 +1,6 @@
 // Keeps this peer's Node and its lease: registers the Node, writes its status when it changes and now and then anyway, and
 // renews the lease. The agreed log and not the lease tells who is dead; the lease is there for tools that look at it.
+import { BackOff, retryAfterOf, shortBackOff } from '../../base/back-off.ts'
 import { afterAbout, type Clock, microTimestamp, type Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Client } from '../../client/client.ts'
@@ -47,10 +48,16 @@ const leaseNamespace = 'kube-node-lease'
 const impatientMs = 500
 /** Wait before it is written again at once: what changes all the time must not keep all peers busy. */
 const hurriedMs = 200
+/** Nothing in Shoal waits for a Lease, so its retries may become rare. */
+const leaseBackOffMaxMs = 30_000
 
 export class NodeAgent {
   readonly #deps: AgentDeps
   readonly #options: NodeOptions
+  readonly #statusBackOff: BackOff
+  readonly #leaseBackOff: BackOff
+  /** The API server has named a time to wait, which no news shortens. */
+  #isToldToWait = false
   #machine: Machine | undefined
   #kubeletPort = 0
   #reportedMs = 0
@@ -73,6 +80,8 @@ export class NodeAgent {
   constructor(deps: AgentDeps, options: NodeOptions) {
     this.#deps = deps
     this.#options = options
+    this.#statusBackOff = new BackOff(deps.clock, shortBackOff(impatientMs * 2))
+    this.#leaseBackOff = new BackOff(deps.clock, { firstMs: leaseAgainMs, maxMs: leaseBackOffMaxMs })
   }
 
   start(machine: Machine, kubeletPort: number): void {
@@ -104,7 +113,7 @@ export class NodeAgent {
     if (this.#stopped) return
     this.#lookDueMs = 0
     // What is being written now may have been looked up before.
-    if (this.#statusTimer === undefined) this.#isHurried = true
+    if (this.#statusTimer === undefined || this.#isToldToWait) this.#isHurried = true
     else {
       this.#statusTimer.cancel()
       this.#status()
@@ -114,15 +123,27 @@ export class NodeAgent {
   #status(): void {
     this.#statusTimer = undefined
     this.#isHurried = false
-    const work = this.#writeStatus().then((isReady) => (isReady ? nodeStatusCheckMs : impatientMs), (error: unknown) => {
-      if (!this.#warned) this.#deps.logger.warn('the Node status could not be written and will be tried again', { error })
-      this.#warned = true
-      return impatientMs * 2
-    })
-    this.#running = work
-    void work.then((delayMs) => {
-      if (!this.#stopped) this.#statusTimer = afterAbout(this.#deps.clock, this.#isHurried ? hurriedMs : delayMs, () => this.#status())
-    })
+    this.#isToldToWait = false
+    this.#running = this.#writeStatus().then(
+      (isReady) => this.#statusWritten(isReady),
+      (error: unknown) => this.#statusFailed(error),
+    )
+  }
+
+  #statusWritten(isReady: boolean): void {
+    this.#statusBackOff.reset()
+    if (this.#stopped) return
+    const delayMs = isReady ? nodeStatusCheckMs : impatientMs
+    this.#statusTimer = afterAbout(this.#deps.clock, this.#isHurried ? hurriedMs : delayMs, () => this.#status())
+  }
+
+  #statusFailed(error: unknown): void {
+    if (!this.#warned) this.#deps.logger.warn('the Node status could not be written and will be tried again', { error })
+    this.#warned = true
+    if (this.#stopped) return
+    this.#isToldToWait = retryAfterOf(error) > 0
+    const delayMs = this.#isHurried && !this.#isToldToWait ? hurriedMs : this.#statusBackOff.nextMs(error)
+    this.#statusTimer = this.#deps.clock.after(delayMs, () => this.#status())
   }
 
   async #facts(machine: Machine): Promise<NodeFacts> {
@@ -246,13 +267,15 @@ export class NodeAgent {
 
   #lease(): void {
     const machines = this.#machines
-    const work = this.#renewLease(leaseSecondsAmong(machines)).catch((error: unknown) => {
+    const { clock } = this.#deps
+    const work = this.#renewLease(leaseSecondsAmong(machines)).then((isRenewed) => {
+      this.#leaseBackOff.reset()
+      return isRenewed ? untilRenewalMs(this.#options.nodeName, machines, clock.wallMs()) : leaseAgainMs
+    }, (error: unknown) => {
       this.#deps.logger.debug('the Node lease could not be renewed', { error })
-      return false
+      return this.#leaseBackOff.nextMs(error)
     })
-    void work.then((isRenewed) => {
-      const { clock } = this.#deps
-      const delayMs = isRenewed ? untilRenewalMs(this.#options.nodeName, machines, clock.wallMs()) : leaseAgainMs
+    void work.then((delayMs) => {
       if (!this.#stopped) this.#leaseTimer = clock.after(delayMs, () => this.#lease())
     })
   }

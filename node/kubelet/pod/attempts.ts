@@ -1,7 +1,7 @@
 // What the last attempts at the steps of one Pod met, and when each may be tried again. A step is the start of a container, by its name,
 // or what all of them wait for: the sandbox, under the empty name.
+import { retryWaitMs } from '../../base/back-off.ts'
 import type { Clock } from '../../base/clock.ts'
-import { backOffMs } from '../back-off.ts'
 import { syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
 import type { Waiting } from '../view.ts'
 import type { PodPlan } from './plan.ts'
@@ -41,7 +41,8 @@ export class Attempts {
   failed(step: string, waiting: Waiting, retryAtMs: number | undefined): void {
     const count = (this.#failures.get(step) ?? 0) + 1
     this.#failures.set(step, count)
-    this.postponed(step, waiting, retryAtMs ?? this.#clock.bootMs() + backOffMs(count, syncBackOffFirstMs, syncBackOffMostMs))
+    const waitMs = retryWaitMs(this.#clock, { firstMs: syncBackOffFirstMs, maxMs: syncBackOffMostMs }, count)
+    this.postponed(step, waiting, retryAtMs ?? this.#clock.bootMs() + waitMs)
   }
 
   /** The step was not tried, for want of something else. Answers whether that is news. */

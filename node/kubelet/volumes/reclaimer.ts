@@ -3,6 +3,7 @@
 // the local copy and acts only on those of this peer whose policy is Delete and that no claim has; whether a volume is to be deleted was
 // decided elsewhere, by the log.
 import { join } from 'node:path'
+import { retryWaitMs, shortBackOff } from '../../base/back-off.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { Startable } from '../../base/lifecycle.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -131,7 +132,8 @@ export class Reclaimer implements Startable {
     this.#deps.logger.debug('the folder of a volume could not be made or removed yet', { volume: volume.metadata.name, error })
     if (failureCode(error) !== undefined) this.#deps.recorder.event(referenceTo(persistentVolumes, volume), 'Warning', isToFill(volume, this.#options.nodeName) ? 'ProvisioningFailed' : 'VolumeFailedDelete', String(error))
     if (this.#stopped || this.#retry !== undefined) return
-    this.#retry = this.#deps.clock.after(reclaimRetryMs, () => {
+    const delayMs = retryWaitMs(this.#deps.clock, shortBackOff(reclaimRetryMs), 1, error)
+    this.#retry = this.#deps.clock.after(delayMs, () => {
       this.#retry = undefined
       for (const one of this.#volumes.cache.list()) this.#consider(one)
     })

@@ -6,6 +6,7 @@ import { required } from '../../../protocol/base/assert.ts'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { decodeSnapshotMark, encodeSnapshotMark } from '../../../protocol/message/codec.ts'
 import type { SnapshotMark } from '../../../protocol/message/entry.ts'
+import { retryWaitMs, shortBackOff } from '../../base/back-off.ts'
 import { type Clock, delay } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -81,7 +82,8 @@ export class Snapshots {
       } catch (error) {
         logger.warn('state was not received', { from, chunks: progress.chunks, reason: messageOf(error) })
         if (progress.chunks === 0 || error instanceof ReceiveFailed) turn++
-        await delay(clock, snapshotRetryMs)
+        const round = 1 + Math.floor(turn / wanted.from.length)
+        await delay(clock, retryWaitMs(clock, shortBackOff(snapshotRetryMs), round))
       }
     }
     await ask({ what: 'receiveAbort' })

@@ -1,12 +1,15 @@
 // What a hollow machine does about its Pods: it runs nothing, and writes what a kubelet writes about a Pod that starts at once.
-import { type Clock, delay, timestamp } from '../../../../../node/base/clock.ts'
+import { type Clock, timestamp } from '../../../../../node/base/clock.ts'
 import type { Logger } from '../../../../../node/base/logger.ts'
 import { noMetrics } from '../../../../../node/base/metrics.ts'
+import { WorkQueue, type WorkResult } from '../../../../../node/base/work-queue.ts'
 import type { Client } from '../../../../../node/client/client.ts'
 import { ifNotFound } from '../../../../../node/client/errors.ts'
 import { createEventRecorder, referenceTo } from '../../../../../node/client/event-recorder.ts'
 import { Informer } from '../../../../../node/client/informer.ts'
+import { keyOf } from '../../../../../node/client/object-cache.ts'
 import { pods } from '../../../../../node/client/resource-types.ts'
+import { syncBackOffMostMs } from '../../../../../node/kubelet/limits.ts'
 import type { Node, Pod, PodStatus } from '../../../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../../../node/objects/pods/lifecycle.ts'
 import type { Random } from '../../../../../protocol/base/random.ts'
@@ -20,7 +23,8 @@ export interface PodsDeps {
   readonly node: () => Node | undefined
 }
 
-const againMs = 1_000
+/** As a kubelet: all Pods at once, each with its own back-off. */
+const queueLimits = { capacity: 1_000, concurrency: 110, backoffBaseMs: 200, backoffMostMs: syncBackOffMostMs }
 const told = [['Pulled', `Container image "${image}" already present on machine`], ['Created', 'Container created'], ['Started', 'Container started']] as const
 
 /** Follows the Pods of this Node from now on. Those without an owner only fill the cluster: of them it writes the last status alone. */
@@ -30,7 +34,6 @@ export function reportPods(deps: PodsDeps, nodeName: string, hostIP: string): vo
   const own = new Informer(deps, pods, { narrow: { fieldSelector: `spec.nodeName=${nodeName}` }, fromLocalCopy: true })
   /** The last octet of each Pod's address, by uid. */
   const hosts = new Map<string | undefined, number>()
-  const reporting = new Set<string | undefined>()
 
   const write = (pod: Pod, status: PodStatus): Promise<Pod> =>
     client.resource(pods).patch(pod.metadata.name ?? '', pod.metadata.namespace, { status }, { subresource: 'status' })
@@ -49,24 +52,18 @@ export function reportPods(deps: PodsDeps, nodeName: string, hostIP: string): vo
     own.assume(await write(pod, runningStatus(hostIP, podIP, timestamp(clock.wallMs()))))
   }
 
-  const untilReported = async (pod: Pod): Promise<void> => {
-    for (;;) {
-      try {
-        return await report(pod).catch(ifNotFound(undefined))
-      } catch (error) {
-        logger.warn('the status of a Pod will be written again', { error })
-        await delay(clock, againMs)
-      }
-    }
+  const run = async (key: string): Promise<WorkResult> => {
+    const pod = own.cache.get(key)
+    if (pod === undefined) return {}
+    const { uid, name = '', namespace, deletionTimestamp } = pod.metadata
+    if (deletionTimestamp !== undefined) {
+      await client.resource(pods).delete(name, namespace, { uid, gracePeriodSeconds: 0 }).catch(ifNotFound(undefined))
+    } else if (!isPodReady(pod)) await report(pod).catch(ifNotFound(undefined))
+    return {}
   }
 
-  own.onChange(({ kind, object }) => {
-    const { uid, name = '', namespace, deletionTimestamp } = object.metadata
-    if (kind === 'deleted' || reporting.has(uid)) return
-    if (deletionTimestamp === undefined && isPodReady(object)) return
-    reporting.add(uid)
-    const work = deletionTimestamp === undefined ? untilReported(object) : client.resource(pods).delete(name, namespace, { uid, gracePeriodSeconds: 0 }).catch(ifNotFound(undefined))
-    void work.catch((error: unknown) => logger.warn('a Pod could not be deleted', { error })).finally(() => reporting.delete(uid))
-  })
+  const failed = (pod: string, error: unknown): void => logger.warn('a Pod will be written again', { pod, error })
+  const queue = new WorkQueue({ clock, run, failed }, queueLimits)
+  own.onChange(({ object }) => queue.add(keyOf(object)))
   own.start()
 }
