@@ -1,7 +1,7 @@
 // A keyed work queue, the heart of every control loop: a key that is added twice before it runs runs once, a key that is
 // added while it runs runs again afterwards, and never two runs of one key at a time. A failure waits longer each time.
 // It is the shape of client-go's workqueue, driven by an injected clock. It does not know what a key means.
-import { retryWaitMs } from './back-off.ts'
+import { retryAfterOf, retryWaitMs } from './back-off.ts'
 import { afterPause, type Clock, type Timer } from './clock.ts'
 
 /** From this delay on, half a second more or less does not matter, and keys that are looked at regularly wake the thread together. */
@@ -58,6 +58,8 @@ export class WorkQueue {
   /** Added while running: runs again at the end of the run. */
   readonly #again = new Set<string>()
   readonly #failures = new Map<string, number>()
+  /** Keys whose last run a server refused with a Retry-After: no change brings their next run forward. */
+  readonly #notBeforeMs = new Map<string, number>()
   readonly #delayed = new Map<string, { readonly atMs: number; readonly timer: Timer }>()
   readonly #abort = new AbortController()
   #overflowed = false
@@ -77,6 +79,10 @@ export class WorkQueue {
   /** Asks for a run of the key as soon as possible. */
   add(key: string): void {
     if (this.#abort.signal.aborted) return
+    const notBeforeMs = this.#notBeforeMs.get(key)
+    const earlyMs = notBeforeMs === undefined ? 0 : notBeforeMs - this.#deps.clock.bootMs()
+    if (earlyMs > 0) return this.addAfter(key, earlyMs)
+    this.#notBeforeMs.delete(key)
     if (this.#running.has(key)) {
       this.#again.add(key)
       return
@@ -180,6 +186,7 @@ export class WorkQueue {
     this.#deps.failed(key, error, attempts)
     const limits = { firstMs: this.#options.backoffBaseMs, maxMs: this.#options.backoffMostMs }
     const delayMs = retryWaitMs(this.#deps.clock, limits, attempts, error)
+    if (retryAfterOf(error) > 0) this.#notBeforeMs.set(key, this.#deps.clock.bootMs() + retryAfterOf(error))
     this.addAfter(key, delayMs)
   }
 

@@ -5,12 +5,13 @@
 import { required } from '../../protocol/base/assert.ts'
 import { BoundedQueue } from '../../protocol/base/bounded-queue.ts'
 import type { Random } from '../../protocol/base/random.ts'
+import { retryAfterOf } from '../base/back-off.ts'
 import { type Clock, delay, timestamp } from '../base/clock.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Metrics } from '../base/metrics.ts'
 import type { Event, ObjectReference } from '../objects/generated/core-v1.ts'
 import type { Client } from './client.ts'
-import { isNotFound } from './errors.ts'
+import { ApiError, isNotFound } from './errors.ts'
 import { eventBatchMost, eventBurst, eventGatherLookMs, eventGatherMs, eventQueueCapacity, eventRefillMs, eventSeriesLifeMs, eventSeriesRemembered } from './limits.ts'
 import { eventsDropped } from './metrics.ts'
 import { events, groupVersion, type ResourceType } from './resource-types.ts'
@@ -73,6 +74,8 @@ class Recorder implements EventRecorder {
   readonly #series = new Map<string, Series>()
   readonly #allowances = new Map<string, Allowance>()
   #lastName = 0n
+  /** Until when an overloaded API server wants no more. Events are dropped meanwhile, as the refused one was. */
+  #refusedUntilMs = 0
   #isSending = false
   /** Among those that wait. */
   #hasWarning = false
@@ -168,16 +171,23 @@ class Recorder implements EventRecorder {
   }
 
   async #write(key: string, event: Event): Promise<void> {
+    const { clock } = this.#deps
+    if (clock.bootMs() < this.#refusedUntilMs) return this.#giveUp(key)
     const client = this.#deps.client.resource(events)
     try {
       if (event.count === 1) await client.create(event)
       else await client.patch(event.metadata.name ?? '', event.metadata.namespace, { count: event.count, lastTimestamp: event.lastTimestamp })
     } catch (error) {
-      // The Event that the series counts on may have expired, or was never written: the next one starts a new series.
-      this.#series.delete(key)
-      this.#dropped('refused')
+      if (error instanceof ApiError && error.code === 429) this.#refusedUntilMs = clock.bootMs() + retryAfterOf(error)
+      this.#giveUp(key)
       if (!isNotFound(error)) this.#deps.logger.debug('an event was not recorded', { reason: event.reason, error })
     }
+  }
+
+  /** The Event that the series counts on may have expired, or was never written: the next one starts a new series. */
+  #giveUp(key: string): void {
+    this.#series.delete(key)
+    this.#dropped('refused')
   }
 
   #dropped(cause: 'rate' | 'queue' | 'refused'): void {

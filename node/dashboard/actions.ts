@@ -1,5 +1,6 @@
 // What the dashboard does to the cluster, each with its question: all through the public API, with the signed-in user's rights.
 // A refusal is shown in the server's words.
+import { retryAfterOf } from '../base/back-off.ts'
 import { read, Refused, send } from './api.ts'
 import { pathOf, kinds } from './objects.ts'
 import type { Item, Kind, Node, Pod, Workload } from './objects.ts'
@@ -157,7 +158,7 @@ async function evict(pod: Pod, untilMs: number): Promise<string> {
       if (error instanceof Refused && error.code === 404) return ''
       // 429: a PodDisruptionBudget says not now.
       if (!(error instanceof Refused) || error.code !== 429 || Date.now() > untilMs) return error instanceof Error ? error.message : String(error)
-      await new Promise((resolve) => setTimeout(resolve, evictAgainMs))
+      await new Promise((resolve) => setTimeout(resolve, Math.max(evictAgainMs, retryAfterOf(error))))
     }
   }
 }

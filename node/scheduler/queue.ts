@@ -1,7 +1,7 @@
 // The Pods that wait for a node. Active ones are taken by priority and then age; one that failed waits in back-off, and one
 // that no node can take waits until something changes that may help it. It decides when, never where.
 // Source: Kubernetes concepts, Scheduling Framework (queueing); Pod Priority and Preemption (order).
-import { backOffMs } from '../base/back-off.ts'
+import { backOffMs, retryAfterOf } from '../base/back-off.ts'
 import type { Clock, Timer } from '../base/clock.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { priorityOf } from '../objects/pods/lifecycle.ts'
@@ -90,9 +90,10 @@ export class SchedulingQueue {
   }
 
   /** An attempt failed: `error` waits for its back-off only, the others for a change. To look again at one that was refused costs little. */
-  failed(key: string, pod: Pod, cause: 'error' | 'refused' | 'unschedulable'): void {
+  failed(key: string, pod: Pod, cause: 'error' | 'refused' | 'unschedulable', error?: unknown): void {
     const attempts = this.#attempts.get(key)?.count ?? 1
-    const backoffMs = backOffMs(attempts, cause === 'refused' ? refusedBackoffBaseMs : podBackoffBaseMs, podBackoffMostMs)
+    const firstMs = cause === 'refused' ? refusedBackoffBaseMs : podBackoffBaseMs
+    const backoffMs = Math.max(backOffMs(attempts, firstMs, podBackoffMostMs), retryAfterOf(error))
     const where = cause === 'error' ? 'backoff' : 'unschedulable'
     const waiting = { key, pod, priority: priorityOf(pod), attempts, readyMs: this.#clock.bootMs() + backoffMs, number: this.#count++, where } as const
     this.#inactive.set(key, waiting)

@@ -364,7 +364,7 @@ class Scheduler implements Term {
       if (volumesNotBound.is(error)) this.#tellOfVolumes(pod, error.message)
       else if (devicesNotBound.is(error)) this.#inBackground(this.#tellOfDevices(known, error.message))
       else if (!isConflict(error)) this.#deps.logger.warn('a Pod could not be bound', { pod: key, node: nodeName, error })
-      this.#queue.failed(key, known, 'error')
+      this.#queue.failed(key, known, 'error', error)
       // The next attempt is free to choose another node.
       if (volumesNotBound.is(error)) await this.#nominate(known, undefined)
     }

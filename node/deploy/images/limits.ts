@@ -6,5 +6,5 @@ export const builderAnswerMs = 20_000
 export const builderLastLines = 20
 /** A long upload says how far it is this often. */
 export const uploadProgressMs = 4_000
-/** Waits after failures in a row that may pass, such as a peer that restarts; after the last one the upload fails. */
-export const uploadRetriesMs: readonly number[] = [0, 500, 1_000, 2_000, 4_000, 8_000, 8_000]
+/** Retries after failures that may pass, such as a peer's restart. The first is at once; after the last it fails. */
+export const uploadRetries = { most: 8, firstMs: 500, maxMs: 8_000 } as const

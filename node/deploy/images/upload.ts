@@ -5,13 +5,14 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { required } from '../../../protocol/base/assert.ts'
+import { retryWaitMs } from '../../base/back-off.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ApiError, unreachableServers } from '../../client/errors.ts'
 import type { ApiRequest } from '../../client/types.ts'
 import { layerPieceBytes } from '../../objects/images/limits.ts'
 import { imagesPath, type MissingLayer, type Offer, type OfferAnswer, type Platforms, platformsName } from '../../objects/images/upload.ts'
 import { mayNotUpload, takesNoImages, uploadFailed } from './errors.ts'
-import { uploadProgressMs, uploadRetriesMs } from './limits.ts'
+import { uploadProgressMs, uploadRetries } from './limits.ts'
 import type { PackedImage } from './packing.ts'
 import type { SenderDeps } from './types.ts'
 
@@ -42,8 +43,9 @@ class Retries {
     if (isAnswer && error.code === 404) throw takesNoImages.make({}, error)
     if (isAnswer && error.code === 403) throw mayNotUpload.make({ reason: error.message }, error)
     const mayPass = isAnswer ? passingCodes.includes(error.code) : unreachableServers.is(error)
-    const waitMs = mayPass ? uploadRetriesMs[this.#failures++] : undefined
-    if (waitMs === undefined) throw uploadFailed.make({ name, reason: messageOf(error) }, error)
+    const mayRetry = mayPass && this.#failures < uploadRetries.most
+    if (!mayRetry) throw uploadFailed.make({ name, reason: messageOf(error) }, error)
+    const waitMs = retryWaitMs({ jitter: Math.random }, uploadRetries, this.#failures++, error)
     await pause(waitMs, undefined, { signal })
   }
 }

@@ -19,6 +19,15 @@ describe('protocol / message / attachment', () => {
     for (const body of bodies) assert.deepEqual(decodeMessage(cluster, encodeMessage(cluster, { zone: 'membership', body })), { zone: 'membership', body })
   })
 
+  it('a pace follows the fields that older versions read', () => {
+    const answer = { kind: 'memberStates', sequence: 1, isCutOff: false, from: 0, to: 1, states: [] } as const
+    const lists = [{ holder: 'a', version, heard: [], left: [], pace: 2 }]
+    const paced: AttachmentMessage[] = [{ ...answer, pace: 3 }, { kind: 'heardLists', lists, isComplete: true }]
+    for (const body of paced) assert.deepEqual(readAttachment(packAttachment(body)), body)
+    assert.deepEqual(packAttachment({ ...answer, pace: 3 }), [...packAttachment(answer), 3])
+    assert.throws(() => readAttachment([...packAttachment(answer), 'text']), MessageError)
+  })
+
   it('no field may be missing or of another type', () => {
     for (const fields of bodies.map(packAttachment)) {
       for (const at of fields.keys()) for (const wrong of [undefined, 'text', -1]) assert.throws(() => readAttachment(fields.with(at, wrong)), MessageError)

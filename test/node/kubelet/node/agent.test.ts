@@ -1,7 +1,9 @@
 // The Node object and its lease, kept on the fake API in manual time.
 import { deepEqual, equal } from 'node:assert/strict'
+import { tooManyRequests } from '../../../../node/apiserver/status.ts'
 import type { Node } from '../../../../node/objects/generated/core-v1.ts'
 import { eventually } from '../../../support/eventually.ts'
+import { settle } from '../../../support/fake-api.ts'
 import { KubeletBench } from '../../../support/kubelet-bench.ts'
 
 describe('kubelet / node / agent', () => {
@@ -25,6 +27,24 @@ describe('kubelet / node / agent', () => {
       bench.clock.advance(2_000)
       return (await bench.node())?.metadata.labels?.['example.test/former'] === undefined
     })
+  })
+  it('waits for the Retry-After of an overloaded server, whatever it has to report', async () => {
+    await eventually('ready', async () => await ready() === 'True')
+    const askedMs: number[] = []
+    const send = bench.api.send.bind(bench.api)
+    bench.api.send = (request) => {
+      if (!request.path.startsWith('/api/v1/nodes/n1')) return send(request)
+      askedMs.push(bench.clock.bootMs())
+      return Promise.reject(tooManyRequests('busy', 20))
+    }
+    bench.api.put('/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases', { metadata: { name: 'n1' } })
+    bench.networkReady = false
+    for (let second = 0; second < 30; second++) {
+      bench.kubelet.reportNode()
+      await settle()
+      bench.clock.advance(1_000)
+    }
+    deepEqual(askedMs.map((atMs) => atMs - (askedMs[0] ?? 0)), [0, 20_000])
   })
   it('reports a network that goes and comes', async () => {
     await eventually('ready', async () => await ready() === 'True')
