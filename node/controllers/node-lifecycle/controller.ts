@@ -116,6 +116,8 @@ class NodeLifecycleController implements Controller {
     // Asked at the same time: a machine that is gone takes long not to answer.
     const [marked, isOutage] = await Promise.all([this.#markWithUniquePods(node, health), member !== undefined && this.#outages.isOutage(member, node)])
     const runsOn = isOutage || (health === 'gone' && await this.#tellTiedPods(node, member))
+    // Under load those writes take long. A machine that has returned meanwhile keeps its Pods.
+    if (health === 'gone' && this.#memberOf(key)?.state === 'alive') return { againAfterMs: 0 }
     const evictInMs = await this.#treatPods(this.#taintTimes.dated(marked), health, isOutage)
     const releaseInMs = await this.#retainer.release(marked, this.#podsOn(node))
     const waits = [byLease?.againInMs, evictInMs, releaseInMs, runsOn ? outageLookMs : undefined].filter((one) => one !== undefined)

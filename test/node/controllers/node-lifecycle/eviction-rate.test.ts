@@ -49,6 +49,17 @@ describe('controllers / node lifecycle / eviction rate', () => {
     equal(await stayingAfter(evictionRate.periodMs), 0)
   })
 
+  it('spares a machine that returns while its Node is being marked', async () => {
+    const send = plane.api.send.bind(plane.api)
+    plane.api.send = (request) => {
+      if (request.path === '/api/v1/nodes/n0/status') plane.membership.set('n0', 'alive')
+      return send(request)
+    }
+    await lose(3, 1)
+    equal(await stayingAfter(0), 1)
+    equal(plane.pods().filter(isPodReady).length, 1)
+  })
+
   it('does not slow a small cluster', async () => {
     await lose(9, 4)
     equal(await stayingAfter(0), 0)
