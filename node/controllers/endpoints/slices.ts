@@ -6,6 +6,7 @@ import { controllerReference } from '../../objects/pods/owners.ts'
 import { managedBy, managedByLabel, serviceNameLabel } from '../../objects/services/endpoints.ts'
 import { familiesOf, type Family } from '../../objects/services/ip-families.ts'
 import { endpointOf, isHeadless, podAddresses, type ResolvedPort } from '../../objects/services/pod-addresses.ts'
+import { trafficDistributionOf } from '../../objects/services/traffic.ts'
 import { distribute, keyOfGroup, type SliceGroup, type SlicesPlan } from './distribution.ts'
 
 export { managedBy, managedByLabel }
@@ -35,7 +36,7 @@ function groupsOf(view: SlicesView): Iterable<SliceGroup> {
     for (const address of addresses) {
       const key = keyOfGroup(family, address.ports)
       const group = groups.get(key) ?? { family, ports: address.ports, endpoints: [] }
-      group.endpoints.push(endpointOf(address, view.node, view.service.spec?.trafficDistribution))
+      group.endpoints.push(endpointOf(address, view.node, trafficDistributionOf(view.service)))
       groups.set(key, group)
     }
   }

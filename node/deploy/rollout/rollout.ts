@@ -35,6 +35,11 @@ export function rollOut(session: Session, steps: readonly Step[], timeoutMs: num
   return new Rollout(session, steps, timeoutMs).run()
 }
 
+function hasVolume({ workload }: Step): boolean {
+  const volumes = workload.object.spec?.template.spec?.volumes ?? []
+  return volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined)
+}
+
 class Rollout {
   readonly #session: Session
   readonly #steps: readonly Step[]
@@ -86,7 +91,8 @@ class Rollout {
 
   async #beginWhatMay(): Promise<boolean> {
     const due = this.#steps.filter(({ workload }) => !this.#begun.has(workload.service) && workload.dependsOn.every((one) => this.#isSettled(one)))
-    for (const { workload, write } of due) {
+    // The scheduler places the other services by the volumes, so those come first.
+    for (const { workload, write } of [...due.filter(hasVolume), ...due.filter((step) => !hasVolume(step))]) {
       await write?.()
       this.#begun.add(workload.service)
     }

@@ -24,6 +24,14 @@ describe('deploy / convert', () => {
     deepEqual([changed(of('2', '1')), changed(of('1', '2'))], [[true, false, false], [false, true, false]])
   })
 
+  it('allows a second Pod on another machine if only the machine makes the first one stop', () => {
+    const surges = (keys: string): unknown => web(keys).one('Deployment', 'web').metadata.annotations?.['shoal.dev/surge-elsewhere']
+    equal(surges('network_mode: host'), 'true')
+    equal(surges('deploy: { replicas: 2, placement: { max_replicas_per_node: 1 } }'), 'true')
+    equal(surges('network_mode: host, deploy: { update_config: { order: stop-first } }'), undefined)
+    equal(surges('network_mode: host, volumes: [./data:/data]'), undefined)
+  })
+
   it('writes any text so that the kubelet expands it to itself', () => {
     const text = fc.string({ unit: fc.constantFrom('$', '(', ')', 'A', ' ', '\n'), maxLength: 12 })
     fc.assert(fc.property(text, (each) => expand(literal(each), () => 'replaced') === each), { seed: 42, numRuns: 500 })
