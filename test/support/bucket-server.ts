@@ -38,6 +38,8 @@ export class BucketServer {
   readonly uploads = new Map<string, Map<number, Buffer>>()
   /** Answers so many requests with 503 before it goes on. */
   busy = 0
+  /** The Retry-After of those answers. */
+  retryAfterSeconds = 0
   /** Answers every request to write with 507. */
   isFull = false
   /** Refuses to delete, as for keys that may only add. */
@@ -79,6 +81,7 @@ export class BucketServer {
     const upload = url.searchParams.get('uploadId')
     const refuse = (status: number, code: string): unknown => response.writeHead(status, { 'content-type': 'application/xml' }).end(`<Error><Code>${code}</Code></Error>`)
     const say = (xml: string): unknown => response.writeHead(200, { 'content-type': 'application/xml' }).end(xml)
+    if (this.busy > 0) response.setHeader('retry-after', this.retryAfterSeconds)
     if (this.busy > 0) return void (this.busy--, refuse(503, 'SlowDown'))
     if (isSkewed(request)) return void refuse(403, 'RequestTimeTooSkewed')
     if (!isSigned(request)) return void refuse(403, 'SignatureDoesNotMatch')

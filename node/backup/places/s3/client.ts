@@ -64,13 +64,14 @@ export class BucketClient {
         const answer = await this.#once(complete)
         if ((answer.statusCode ?? 0) < 300) return await read(answer)
         this.#learnTime(answer)
-        throw this.#refusal(answer, rootOf(await textOf(answer)))
+        const retryAfterMs = 1_000 * (Number(answer.headers['retry-after']) || 0)
+        throw Object.assign(this.#refusal(answer, rootOf(await textOf(answer))), { retryAfterMs })
       } catch (error) {
         if (attempt === bucketAttempts) throw error
         if (this.#skewMs !== usedSkewMs) continue
         if (!isPassing(error)) throw error
         const limits = { firstMs: this.#patience.pauseMs, maxMs: Number.POSITIVE_INFINITY }
-        await sleep(retryWaitMs({ jitter: Math.random }, limits, attempt))
+        await sleep(retryWaitMs({ jitter: Math.random }, limits, attempt, error))
       }
     }
   }

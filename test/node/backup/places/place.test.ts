@@ -133,6 +133,15 @@ describe('backup / places', () => {
     await rejects((await openPlace('s3://others', server.environment)).list(''), (error) => placeFailed.is(error) && /no such bucket/.test(error.message))
   })
 
+  it('a busy bucket is not asked again before its Retry-After', async () => {
+    const place = await openPlace('s3://backups', server.environment)
+    server.busy = 1
+    server.retryAfterSeconds = 2
+    const startMs = performance.now()
+    await place.list('').finally(() => { server.retryAfterSeconds = 0 })
+    equal(performance.now() - startMs > 1_900, true)
+  })
+
   it('reads keys from a file of profiles, too', async () => {
     const file = join(folder, 'credentials')
     writeFileSync(file, '[other]\naws_access_key_id = NO\n[home]\naws_access_key_id = TESTKEY\naws_secret_access_key=test-secret\n')
