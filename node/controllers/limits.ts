@@ -63,6 +63,9 @@ export const heartbeatLimitMs = 40_000
 /** How long after its Node is Ready again a retained Pod is preferred to its replacement. Then both rank as usual. */
 export const retainedAfterReturnMs = 60_000
 
+/** The marks go sooner, once all retained Pods of the Node have been ready for so long. */
+export const retainedWhileReadyMs = 10_000
+
 /** A machine that runs without its daemon keeps its Pods for this long: a crash, a second one and an update take less. */
 export const daemonReturnMs = 60_000
 

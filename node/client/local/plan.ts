@@ -2,9 +2,12 @@
 import type { Node, Pod, Service } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { containsLabels } from '../../objects/pods/label-match.ts'
+import { isPodActive, isPodReady } from '../../objects/pods/lifecycle.ts'
+import { isRetained } from '../../objects/pods/retention.ts'
 import { endpointsIn, managedBy, managedByLabel, serviceNameLabel } from '../../objects/services/endpoints.ts'
 import { familiesOf } from '../../objects/services/ip-families.ts'
-import { endpointOf, hasDerivedEndpoints, podAddresses } from '../../objects/services/pod-addresses.ts'
+import { endpointOf, hasDerivedEndpoints, isHeadless, podAddresses } from '../../objects/services/pod-addresses.ts'
+import { trafficDistributionOf } from '../../objects/services/traffic.ts'
 import type { PodReport } from './pod-reports.ts'
 
 /** The Pod with the status that its kubelet reports. Labels and spec are the stored ones while there are any. */
@@ -40,12 +43,17 @@ export function localSlices(
   const selected = reported.filter((pod) => selects(service, pod))
   if (selected.length === 0) return stored
   const uids = new Set(selected.map(({ metadata }) => metadata.uid))
-  return [...stored.map((slice) => without(slice, uids)), ...slicesOfPods(service, selected, node)]
+  // Just after a partition, the other endpoints include replacements that are about to be deleted, and that may not
+  // reach this machine's Pods yet. So it goes on with its own for a moment.
+  const hasReturned = (pod: Pod): boolean => isRetained(pod) && isPodActive(pod) && isPodReady(pod)
+  const staysLocal = !isHeadless(service) && selected.some(hasReturned)
+  const isLeftOut = (uid: string | undefined): boolean => staysLocal || uids.has(uid)
+  return [...stored.map((slice) => without(slice, isLeftOut)), ...slicesOfPods(service, selected, node)]
 }
 
-function without(slice: EndpointSlice, uids: ReadonlySet<string | undefined>): EndpointSlice {
+function without(slice: EndpointSlice, isLeftOut: (uid: string | undefined) => boolean): EndpointSlice {
   if (slice.metadata.labels?.[managedByLabel] !== managedBy) return slice
-  const endpoints = endpointsIn(slice).filter(({ targetRef }) => !uids.has(targetRef?.uid))
+  const endpoints = endpointsIn(slice).filter(({ targetRef }) => !isLeftOut(targetRef?.uid))
   return endpoints.length === endpointsIn(slice).length ? slice : { ...slice, endpoints }
 }
 
@@ -56,6 +64,6 @@ function slicesOfPods(service: Service, pods: readonly Pod[], node: Node | undef
     metadata: { namespace, name: `${name}:${family}:${address.target.uid}`, labels: { [serviceNameLabel]: name } },
     addressType: family,
     ports: address.ports,
-    endpoints: [endpointOf(address, () => node, service.spec?.trafficDistribution)],
+    endpoints: [endpointOf(address, () => node, trafficDistributionOf(service))],
   })))
 }

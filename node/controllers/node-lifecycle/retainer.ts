@@ -55,7 +55,7 @@ export class Retainer {
   /** Makes ordinary replicas of the Pods of a Node that is back. */
   async release(node: Node, pods: readonly Pod[]): Promise<number | undefined> {
     const retained = pods.filter(isRetained)
-    const waitMs = retained.length === 0 ? undefined : releaseInMs(node, this.#deps.clock.wallMs())
+    const waitMs = retained.length === 0 ? undefined : releaseInMs(node, retained, this.#deps.clock.wallMs())
     if (waitMs !== 0) return waitMs
     await Promise.all(retained.map((pod) => this.#annotate(pod, null)))
     return undefined

@@ -1,12 +1,13 @@
 // Decides which Pods of an unreachable Node are not evicted, because they may be serving behind a line that is down.
 // A deletion cannot be taken back: the kubelet would end them at the moment the line returns. Pure.
 import type { Node, Pod, Taint } from '../../objects/generated/core-v1.ts'
+import { readySinceMs } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import type { Retention } from '../../objects/pods/retention.ts'
 import { isTied } from '../../objects/pods/tie.ts'
 import { taintUnreachable } from '../../objects/pods/tolerations.ts'
 import { placeOf } from '../../objects/volumes/fencing.ts'
-import { retainedAfterReturnMs } from '../limits.ts'
+import { retainedAfterReturnMs, retainedWhileReadyMs } from '../limits.ts'
 import { taintsAgainstTied } from './plan.ts'
 
 /** What the cluster has lost with an unreachable Node. */
@@ -60,11 +61,13 @@ export function deletingTaints(
   return isIrreplaceable && mayBeCutOff ? taintsAgainstTied(pod, taints, defaultSeconds) : taints
 }
 
-/** In how many milliseconds the Pods of a Node lose their marks; undefined while it is not Ready. */
-export function releaseInMs(node: Node, nowMs: number): number | undefined {
+/** 0 if the retained Pods of a Node lose their marks now, else when to ask again; undefined while it is not Ready. */
+export function releaseInMs(node: Node, retained: readonly Pod[], nowMs: number): number | undefined {
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready')
   if (ready?.status !== 'True') return undefined
   // The kubelet's clock may be ahead, and it may have named no time.
   const readyForMs = Math.abs(nowMs - Date.parse(ready.lastTransitionTime ?? ''))
-  return readyForMs < retainedAfterReturnMs ? retainedAfterReturnMs - readyForMs : 0
+  if (Number.isNaN(readyForMs) || readyForMs >= retainedAfterReturnMs) return 0
+  const leastReadyMs = Math.min(readyForMs, ...retained.map((pod) => nowMs - (readySinceMs(pod) ?? nowMs)))
+  return Math.max(0, Math.min(retainedWhileReadyMs - leastReadyMs, retainedAfterReturnMs - readyForMs))
 }

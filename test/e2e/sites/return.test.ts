@@ -41,7 +41,7 @@ describe('e2e / sites / return', function () {
 
   it('the server has a quorum after a reboot during which its only box was switched off', async () => {
     const { cluster, server } = site
-    await site.shoal('peer', 'remove', 'peer-3')
+    await site.shoal('peer', 'remove', 'peer-3', '--force', '--keep-keys')
     await until('the server to vote alone', async () => {
       const { leader, peers } = await cluster.local.status(server)
       return leader === server && peers.some(({ name, role }) => name === 'peer-2' && role === 'learner')

@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { deployments, nodes, pods } from '../../../../node/client/resource-types.ts'
-import { retainedAfterReturnMs } from '../../../../node/controllers/limits.ts'
+import { retainedAfterReturnMs, retainedWhileReadyMs } from '../../../../node/controllers/limits.ts'
 import { absenceOf, planRetention } from '../../../../node/controllers/node-lifecycle/retention.ts'
 import { needlessRetained } from '../../../../node/controllers/replicaset/retained.ts'
 import type { Node, Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
@@ -85,7 +85,7 @@ describe('controllers / node lifecycle / retention', () => {
       await bringBack('server')
       deepEqual(plane.pods(), [original()])
     }
-    await wait(retainedAfterReturnMs)
+    await wait(retainedWhileReadyMs)
     deepEqual(plane.pods().map(isRetained), [false])
   })
 
@@ -93,6 +93,7 @@ describe('controllers / node lifecycle / retention', () => {
     await deployOn('server', ['box'])
     await lose('server')
     await bringBack('server', false)
+    await wait(retainedWhileReadyMs)
     equal(plane.pods().length, 2)
     await wait(retainedAfterReturnMs)
     deepEqual([original(), readyOn()], [undefined, ['box']])
