@@ -13,10 +13,7 @@ import { leases as leaseType, nodes as nodeType, persistentVolumeClaims as claim
 import type { Node, NodeCondition, Pod, Taint } from '../../objects/generated/core-v1.ts'
 import { fencedPodsAnnotation, fenceMore, fenceText } from '../../objects/pods/fence.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
-import { wasShutDown } from '../../objects/pods/shutdown.ts'
-import { stayingPods } from '../../objects/pods/staying.ts'
 import { isTied } from '../../objects/pods/tie.ts'
-import { taintNotReady } from '../../objects/pods/tolerations.ts'
 import { isUniquePod } from '../../objects/unique-pods.ts'
 import { lastingClaimKeysOf } from '../../objects/volumes/claims.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
@@ -208,9 +205,7 @@ class NodeLifecycleController implements Controller {
     // A peer that is back keeps what the brake has left on it, though its kubelet has not reported yet.
     const taints = health === 'gone' ? node.spec?.taints : reachable(node)
     const leaving = health === 'gone' ? others : all
-    const staying = wasShutDown(node) ? stayingPods(all, this.#nodes.cache.list()) : new Set<Pod>()
-    const taintsOf = (pod: Pod): typeof taints => taints?.filter(({ key }) => key !== taintNotReady || !staying.has(pod))
-    const waits = await Promise.all([...leaving.map((pod) => this.#leave(pod, this.#deletingTaints(pod, node, taintsOf(pod), absence), health)), ...(health === 'gone' ? [this.#replace(unique, node)] : [])])
+    const waits = await Promise.all([...leaving.map((pod) => this.#leave(pod, this.#deletingTaints(pod, node, taints, absence), health)), ...(health === 'gone' ? [this.#replace(unique, node)] : [])])
     if (absence !== undefined) waits.push(...await this.#retainer.retain(node, others, absence))
     const due = waits.filter((one) => one !== undefined)
     return due.length === 0 ? undefined : Math.min(...due)

@@ -3,10 +3,11 @@
 import type { Node, Pod } from '../generated/core-v1.ts'
 import { lonePublicMachine } from '../volumes/fencing.ts'
 import { isPodActive } from './lifecycle.ts'
+import { projectLabel } from './projects.ts'
 import { isTied } from './tie.ts'
 
 function applicationOf({ metadata }: Pod): string | undefined {
-  const name = metadata.labels?.['app.kubernetes.io/part-of']
+  const name = metadata.labels?.[projectLabel]
   return name === undefined ? undefined : `${metadata.namespace}/${name}`
 }
 

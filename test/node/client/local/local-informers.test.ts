@@ -5,11 +5,12 @@ import { createClient } from '../../../../node/client/client.ts'
 import { Informers } from '../../../../node/client/informers.ts'
 import { LocalInformers } from '../../../../node/client/local/local-informers.ts'
 import { PodReports } from '../../../../node/client/local/pod-reports.ts'
-import { endpointSlices, pods, services } from '../../../../node/client/resource-types.ts'
+import { endpointSlices, nodes, pods, services } from '../../../../node/client/resource-types.ts'
 import { slicesByService } from '../../../../node/client/slices-by-service.ts'
 import { servingBackends } from '../../../../node/network/proxy/model.ts'
 import type { Pod, Service } from '../../../../node/objects/generated/core-v1.ts'
-import { managedBy, managedByLabel, serviceNameLabel } from '../../../../node/objects/services/endpoints.ts'
+import { managerLabel, projectLabel } from '../../../../node/objects/pods/projects.ts'
+import { endpointsIn, managedBy, managedByLabel, serviceNameLabel } from '../../../../node/objects/services/endpoints.ts'
 import { FakeApi } from '../../../support/fake-api.ts'
 
 const own = 'spec.nodeName=n1'
@@ -97,6 +98,16 @@ describe('client / local informers', () => {
     stored.of(endpointSlices).assumeDeleted('default/web', 'u1')
     reports.set('u1', undefined)
     deepEqual([local.of(endpointSlices).cache.list(), podAddresses()], [[], []])
+  })
+
+  it('gives own endpoints the hints of a project, once the zone is known', () => {
+    const labels = { [managerLabel]: 'shoal', [projectLabel]: 'shop' }
+    stored.of(services).assume({ ...service, metadata: { ...metadata, labels, resourceVersion: '2' } })
+    report('True')
+    const zone = { 'topology.kubernetes.io/zone': 'home' }
+    stored.of(nodes).assume({ metadata: { name: 'n1', resourceVersion: '1', labels: zone } })
+    const hints = local.of(endpointSlices).cache.list().flatMap(endpointsIn).flatMap((endpoint) => endpoint.hints ?? [])
+    deepEqual(hints, [{ forZones: [{ name: 'home' }] }])
   })
 
   it('follows the stored labels', () => {
