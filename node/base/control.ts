@@ -1,4 +1,5 @@
 // What daemon and command say to each other over the daemon's socket; `shoal status --json` prints ClusterStatus as it is.
+import type { AvailabilityReport } from './availability.ts'
 import type { PeerRole } from '../../protocol/base/roles.ts'
 import type { NatKind, PathKind } from '../../protocol/paths/types.ts'
 import type { ClusterNetwork } from './cluster-network.ts'
@@ -201,6 +202,8 @@ export interface DoctorReport {
   readonly paths?: PathsReport
   /** Absent without any, and from guests and witnesses. */
   readonly volumes?: VolumesStatus
+  /** Single points of failure. Absent from guests, witnesses and daemons of earlier versions. */
+  readonly availability?: AvailabilityReport | undefined
 }
 
 /** One field that a change has changed; `hidden` for what is in a Secret. */

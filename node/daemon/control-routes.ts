@@ -17,6 +17,7 @@ import { archiveNames } from '../kubelet/images/archive-names.ts'
 import { lastCopiesAt } from '../objects/volumes/copies/last-copies.ts'
 import type { Journal } from '../store/journal/journal.ts'
 import type { StateStore } from '../store/types.ts'
+import { withAvailability } from './control/availability.ts'
 import { backupRoutes } from './control/backup-routes.ts'
 import type { ClusterAccess } from './cluster-access.ts'
 import { type ControlRoutes } from './control/control-server.ts'
@@ -78,6 +79,8 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
     ...rebootFindings(readReboots(store), peer.peers(), clock.wallMs()),
   ]
   const examine: ExamineNetwork = async (isExamined) => [...ofState(), ...await parts.examineNetwork?.(isExamined) ?? []]
+  const complete = async (report: DoctorReport): Promise<DoctorReport> =>
+    withAvailability(await withVolumes(report, parts), parts)
   return {
     'GET /state': () => Promise.resolve(stateOf(name, 'member')),
     'POST /init': refuse,
@@ -102,9 +105,9 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
       if (!isForced) await parts.handOverImages?.()
       await parts.leave()
     },
-    ...survivorRoutes(peer, clock, examine, parts.location, (report) => withVolumes(report, parts)),
+    ...survivorRoutes(peer, clock, examine, parts.location, complete),
     // What `shoal doctor` on a follower does not see itself.
-    'GET /findings': () => withVolumes({ findings: ofState(), views: [] }, parts),
+    'GET /findings': () => complete({ findings: ofState(), views: [] }),
     ...volumeRoutes(parts),
     ...volumeContentRoutes(parts),
     ...replacingRoutes(parts),

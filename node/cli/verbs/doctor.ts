@@ -6,6 +6,7 @@ import { askDaemon, targetFlags } from '../target.ts'
 import { table } from '../table.ts'
 import type { Verb } from '../verb.ts'
 import { volumeLines } from '../volume-words.ts'
+import { availabilityLines } from '../why/availability-lines.ts'
 
 /** Dialling machines that are off takes its time. */
 const examineTimeoutMs = 60_000
@@ -30,7 +31,7 @@ function showViews({ views, paths }: DoctorReport): readonly string[] {
 
 /** Of a large cluster only numbers, unless more is asked for: the findings name what is wrong. */
 function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
-  const { findings, views, paths, volumes, unasked } = report
+  const { findings, views, paths, volumes, unasked, availability } = report
   const isBrief = unasked !== undefined && !isVerbose
   const found = findings.length === 0 ? ['nothing is wrong'] : findings.map(({ level, text }) => `${level}: ${text}`)
   const sample = unasked === undefined ? [] : [
@@ -44,18 +45,19 @@ function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
     ...sample,
     ...(isBrief ? counted : showViews(report)),
     ...(volumes === undefined ? [] : ['', ...volumeLines(volumes, false)]),
+    ...(availability === undefined ? [] : ['', ...availabilityLines(availability, isVerbose)]),
   ]
 }
 
 export const doctorVerb: Verb = {
   usage: 'doctor',
-  summary: 'what is wrong between the peers: ports, NATs, clocks, keys, versions, packet sizes, copies of volumes, and who sees whom',
-  flags: [['--json', 'as JSON'], ['--verbose', 'in a large cluster: all findings, and who of those that were asked sees whom'], ...targetFlags],
+  summary: 'what is wrong between the peers: ports, NATs, clocks, keys, versions, packet sizes, copies of volumes, who sees whom, and single points of failure',
+  flags: [['--json', 'as JSON'], ['--verbose', 'all hosts and sites; in a large cluster all findings, and who of those that were asked sees whom'], ...targetFlags],
   examples: ['shoal doctor'],
   run: async (context, _args, flags) => {
     const report = await askDaemon<DoctorReport>(context, flags, { path: '/doctor', timeoutMs: examineTimeoutMs })
-    const { findings, views, unasked, paths, volumes } = report
-    if (flags['json'] === true) context.out(JSON.stringify({ findings, views, unasked, paths, volumes }, null, 2))
+    const { findings, views, unasked, paths, volumes, availability } = report
+    if (flags['json'] === true) context.out(JSON.stringify({ findings, views, unasked, paths, volumes, availability }, null, 2))
     else for (const line of show(report, flags['verbose'] === true)) context.out(line)
     return findings.some(({ level }) => level === 'broken') ? 1 : 0
   },

@@ -52,7 +52,8 @@ export function statusThrough(told: ClusterStatus, own: ClusterStatus): ClusterS
 export async function withFindingsOfState(report: DoctorReport, parts: Pick<FollowerParts, 'passing' | 'clock'>): Promise<DoctorReport> {
   const told = await askHolder<DoctorReport>(parts, '/findings')
   if (told === undefined) return report
-  return { ...report, findings: [...report.findings, ...told.findings], ...(told.volumes === undefined ? {} : { volumes: told.volumes }) }
+  // Volumes and single points of failure are only in the holder's report.
+  return { ...told, ...report, findings: [...report.findings, ...told.findings] }
 }
 
 /** The images that any object names. Without an answer nothing may be removed. */
