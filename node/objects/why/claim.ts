@@ -19,6 +19,7 @@ import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
 import { longestUnreadyMs } from './limits.ts'
 import { whyNode } from './node.ts'
+import { setAsideCauses } from './set-aside.ts'
 import { listed } from './words.ts'
 import { ifThere } from './world.ts'
 import type { World } from './world.ts'
@@ -103,5 +104,6 @@ export function whyClaimUnusable(claim: PersistentVolumeClaim, world: World): An
 /** A claim by itself. Of a machine that is gone no copies are expected. */
 export function whyClaim(claim: PersistentVolumeClaim, world: World): Answer {
   const answer = whyClaimUnusable(claim, world)
-  return answer.causes.length > 0 ? answer : { ...answer, causes: copyCauses(claim, world) }
+  const causes = answer.causes.length > 0 ? answer.causes : copyCauses(claim, world)
+  return { ...answer, causes: [...causes, ...setAsideCauses(claim, world)] }
 }

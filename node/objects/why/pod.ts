@@ -61,10 +61,11 @@ function placedCauses(pod: Pod, world: World): readonly Cause[] {
   }
   if (isPodTerminal(pod) || isPodReady(pod)) return own()
   const ofNode = nodeCauses(pod, world)
-  if (ofNode.length > 0) return ofNode
   const isStarting = pod.status?.phase !== 'Running' && pod.metadata.deletionTimestamp === undefined
-  const ofClaims = isStarting ? claimCauses(pod, world) : []
+  // A Pod stays with its volume on a machine that is gone. The claim names that machine, and the ways out.
+  const ofClaims = isStarting || ofNode.length > 0 ? claimCauses(pod, world) : []
   if (ofClaims.length > 0) return ofClaims
+  if (ofNode.length > 0) return ofNode
   const causes = own()
   if (isWell({ causes })) return [waiting('It starts; nothing is known to hold it up.'), ...causes]
   const hasRun = causes.some(({ container }) => container !== undefined)

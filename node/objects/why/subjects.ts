@@ -10,6 +10,7 @@ import { whyContent, whyNamespace } from './namespace.ts'
 import { whyNodeWithLoad } from './node.ts'
 import { whyPod } from './pod.ts'
 import { whyService } from './service.ts'
+import { whyVolume } from './set-aside.ts'
 import { whyCronJob, whyDaemonSet, whyDeployment, whyJob, whyReplicaSet, whyStatefulSet } from './workload.ts'
 import type { Found, World } from './world.ts'
 
@@ -61,7 +62,7 @@ const all: readonly Explained[] = [
   explained(kinds.claims, whyClaim, 'pvc', 'claim'),
   explained(kinds.nodes, whyNodeWithLoad, 'no'),
   namespaces,
-  plain(kinds.volumes, 'pv'),
+  explained(kinds.volumes, whyVolume, 'pv'),
   plain(kinds.configMaps, 'cm'),
   plain(kinds.secrets),
 ]

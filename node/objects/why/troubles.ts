@@ -13,6 +13,7 @@ import { kinds } from './kinds.ts'
 import type { Item, Kind } from './kinds.ts'
 import { whyPods } from './pod.ts'
 import { whyService } from './service.ts'
+import { whyOrphanedVolumes } from './set-aside.ts'
 import { podsOf, whyCronJob, whyDaemonSet, whyDeployment, whyJob, whyStatefulSet } from './workload.ts'
 import type { World } from './world.ts'
 
@@ -65,6 +66,7 @@ export function answersIn(world: World): readonly Answer[] {
   const ownJobs = world.surveyed(kinds.jobs).filter(({ metadata }) => controllerOf(metadata)?.kind !== 'CronJob')
   return [
     ...whyEach(kinds.claims, whyClaim, world),
+    ...whyOrphanedVolumes(world),
     ...whyWorkloads(ownJobs, world),
     ...ofOtherPods(world),
     ...whyEach(kinds.services, whyService, world),

@@ -5,6 +5,7 @@ import type { Pod } from '../generated/core-v1.ts'
 import type { LabelSelector } from '../generated/meta-v1.ts'
 import { selects } from '../pods/label-match.ts'
 import { isPodActive, isPodReady, isPodTerminal } from '../pods/lifecycle.ts'
+import { isAwaited } from '../pods/retention.ts'
 import { controllerOf } from '../pods/owners.ts'
 import { broken, hasLasted, isWell, leadingTo, note, subjectOf, waiting } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
@@ -62,8 +63,8 @@ function whyLasting(kind: Kind, workload: Workload, wanted: number, world: World
   const held = finalizerCauses(kind, workload, world.nowMs)
   const all = podsOf(workload, world)
   if (all === undefined) return { subject, causes: [...held, hiddenPods], well: 'Nothing is known to be wrong with it.' }
-  // Pods that have ended were replaced, and only wait to be collected.
-  const pods = all.filter((pod) => !isPodTerminal(pod))
+  // Pods that have ended were replaced, and only wait to be collected. So were those that await their machine.
+  const pods = all.filter((pod) => !isPodTerminal(pod) && !isAwaited(pod))
   const active = pods.filter(isPodActive)
   const isShort = active.length < wanted && held.length === 0
   const refusal = isShort || holding(workload, 'ReplicaFailure') !== undefined ? refusalOf(makers(), world) : undefined

@@ -79,6 +79,11 @@ export class World {
     return new World(this.#source, this.nowMs, namespaces)
   }
 
+  /** Whether the survey includes the namespace. */
+  surveys(namespace: string): boolean {
+    return this.#survey?.includes(this.#widest(namespace)) === true
+  }
+
   /** The objects of a namespace, or of all; undefined if they are hidden. */
   list<T extends Item>(kind: Kind<T>, namespace = ''): readonly T[] | undefined {
     const all = this.#read(kind, { namespace: this.#widest(namespace) })
