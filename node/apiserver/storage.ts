@@ -6,6 +6,7 @@ import type { Clock } from '../base/clock.ts'
 import { ShoalError } from '../base/errors.ts'
 import { decodeObject, isObject, metadataOf, shownObject } from '../objects/encoding.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
+import { electionGraceMs } from '../objects/no-quorum.ts'
 import { parseWithKnownOwners, withSharedOwners } from '../objects/shared-owners.ts'
 import { objectWithPartsOf } from '../objects/shared-parts.ts'
 import { endOfTurn } from '../platform/turn.ts'
@@ -200,6 +201,14 @@ export class Storage {
       if (reason === 'behind') throw serviceUnavailable(behindText)
       return this.#staleness()
     }
+  }
+
+  /** How old this peer's copy is, if it has been without a quorum for longer than an election takes. */
+  ageWithoutQuorumMs(): number | undefined {
+    const loss = this.#deps.agreed.quorumLoss()
+    if (loss === undefined || loss.forMs < electionGraceMs) return undefined
+    // After a restart only the time of the last write is known, and the clock may have gone back since.
+    return loss.lastContactAgoMs ?? Math.max(loss.forMs, this.#staleness().ageMs)
   }
 
   #staleness(): Staleness {

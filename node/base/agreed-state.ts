@@ -7,6 +7,14 @@ import type { Revision } from '../../protocol/base/ids.ts'
  */
 export type NoAgreement = 'noMajority' | 'behind' | 'overloaded' | 'diskFull' | 'maybe' | 'stopped' | 'removed'
 
+/** How long a peer has been without a quorum. */
+export interface QuorumLoss {
+  /** Since it noticed, or since the daemon started. */
+  readonly forMs: number
+  /** Undefined if it has had no quorum since the daemon started. */
+  readonly lastContactAgoMs: number | undefined
+}
+
 /** The peer's side of agreement, generic over the transaction so that this contract needs no protocol types. */
 export interface AgreedState<Transaction, Result> {
   /** Resolves after the transaction was applied here. Throws the peer zone's `noAgreement` error with its NoAgreement reason. */
@@ -15,4 +23,6 @@ export interface AgreedState<Transaction, Result> {
   barrier(timeoutMs: number, signal?: AbortSignal): Promise<Revision>
   /** Whether a majority was heard lately; without it writes are refused and reads carry their age. */
   quorum(): boolean
+  /** Undefined while there is a quorum. */
+  quorumLoss(): QuorumLoss | undefined
 }

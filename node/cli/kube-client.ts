@@ -61,8 +61,13 @@ export function transportOptionsOf({ server, certificate, key, token, ...trust }
 }
 
 /** Runs `use` with a client and closes it afterwards. */
-export async function withClient<T>(context: CliContext, flags: Flags, use: (client: Client) => Promise<T>): Promise<T> {
-  const transport = httpTransport(transportOptionsOf(await accessOf(context, flags)))
+export async function withClient<T>(
+  context: CliContext,
+  flags: Flags,
+  use: (client: Client) => Promise<T>,
+  options: Pick<HttpTransportOptions, 'onHeaders'> = {},
+): Promise<T> {
+  const transport = httpTransport({ ...transportOptionsOf(await accessOf(context, flags)), ...options })
   try {
     return await use(createClient(transport))
   } finally {

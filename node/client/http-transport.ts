@@ -8,6 +8,9 @@ import { eventsOf, refusalOf, valueOf } from './http-answers.ts'
 import { httpConnectMs, httpHeadersTimeoutMs, httpKeptMs, httpOnlyConnectMs } from './limits.ts'
 import type { ApiRequest, ApiWatchEvent, Transport } from './types.ts'
 
+/** The headers of an answer, by their names in lower case. */
+export type AnswerHeaders = Dispatcher.ResponseData['headers']
+
 export interface HttpTransportOptions {
   /** Base addresses such as `https://10.0.0.1:6443`; any of them serves. */
   readonly servers: readonly string[]
@@ -24,6 +27,8 @@ export interface HttpTransportOptions {
   readonly userAgent?: string
   /** Tells the journal of changes which requests are one call of a command, as kubectl does. */
   readonly session?: string
+  /** Sees the headers of every answer, refusals too. */
+  readonly onHeaders?: (headers: AnswerHeaders) => void
 }
 
 /** A transport that must be closed. */
@@ -90,6 +95,7 @@ class OverHttp implements HttpTransport {
       try {
         const answer = await agent.request(this.#asHttp(request, servers[number] ?? '', token, signal))
         this.#preferred = number
+        this.#options.onHeaders?.(answer.headers)
         return answer
       } catch (error) {
         if (signal?.aborted === true) throw error

@@ -1,6 +1,7 @@
 // Requests to the public API with the session of this browser: the page sends the signature of its token, the browser adds the rest in a
 // cookie. The signature is kept where all tabs of this address find it, and no page of another port does. A session that has ended is told
 // to whoever listens, once, so that the page can ask for a new sign-in; every other refusal becomes an error with the server's own words.
+import { noQuorumHeader } from '../objects/no-quorum.ts'
 
 export class Refused extends Error {
   override readonly name = 'Refused'
@@ -28,6 +29,10 @@ const ended = new Set<() => void>()
 export function onSessionEnd(listener: () => void): () => void {
   ended.add(listener)
   return () => ended.delete(listener)
+}
+
+function endSession(): void {
+  for (const listener of [...ended]) listener()
 }
 
 const signatureKey = 'signature'
@@ -82,7 +87,7 @@ export async function ask(path: string, options: RequestInit = {}): Promise<Resp
   if (answer.ok) return answer
   const error = await refusal(answer)
   error.retryAfterMs = 1_000 * (Number(answer.headers.get('retry-after')) || 0)
-  if (answer.status === 401) for (const listener of [...ended]) listener()
+  if (answer.status === 401) endSession()
   throw error
 }
 
@@ -90,6 +95,18 @@ export async function ask(path: string, options: RequestInit = {}): Promise<Resp
 export async function read<T>(path: string, signal?: AbortSignal, accept = 'application/json'): Promise<T> {
   const answer = await ask(path, { headers: { accept }, ...(signal === undefined ? {} : { signal }) })
   return await answer.json() as T
+}
+
+/**
+ * Checks the session, and answers how old the peer's copy of the state is if it has no quorum. Rejects only if the peer
+ * is silent: one without a quorum may refuse a person's session, and still says the age.
+ */
+export async function ageWithoutQuorum(signal: AbortSignal): Promise<number | undefined> {
+  const answer = await request('/dashboard/session', { signal })
+  await answer.text()
+  if (answer.status === 401) endSession()
+  const age = answer.headers.get(noQuorumHeader)
+  return age === null ? undefined : Number(age)
 }
 
 export async function readYaml(path: string): Promise<string> {

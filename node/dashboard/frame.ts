@@ -2,6 +2,7 @@
 import { h } from 'preact'
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { noQuorumEffect } from '../objects/no-quorum.ts'
 import { wayOver } from './api.ts'
 import { duration } from './health.ts'
 import { anyPageOf, anyPlace, listOf } from './objects.ts'
@@ -11,7 +12,7 @@ import { firstNamespace, Namespaces, useNamespaces } from './parts/namespaces.ts
 import { useNow } from './parts/pieces.ts'
 import { chooseNamespace, namespaceNow, placeNow } from './namespace.ts'
 import { partsOf } from './place.ts'
-import { useSilence } from './pulse.ts'
+import { usePulse } from './pulse.ts'
 import { leave } from './unsaved.ts'
 import { Any, Kinds } from './views/any.ts'
 import { Autoscalers } from './views/autoscalers.ts'
@@ -40,7 +41,7 @@ interface Visit {
   readonly count: number
 }
 
-function page({ path, count }: Visit): JSX.Element {
+function page({ path, count }: Visit, isStale: boolean): JSX.Element {
   const [first = '', ...rest] = partsOf(path)
   const [filter = ''] = rest
   // Nodes are in no namespace. A list may have words behind it, an object has its namespace and name.
@@ -50,7 +51,7 @@ function page({ path, count }: Visit): JSX.Element {
     if (draw !== undefined) return draw(namespace, name, tab)
   }
   switch (first) {
-    case '': return h(Overview, {})
+    case '': return h(Overview, { isStale })
     case 'sites': return h(Later<PlaceProps>, { key: count, load: async () => (await import('./views/sites.ts')).Sites, props: { filter } })
     case 'nodes': return h(Nodes, {})
     case 'workloads': return h(Workloads, { key: count, filter })
@@ -108,6 +109,13 @@ function Silence({ others }: { readonly others: readonly string[] }): JSX.Elemen
     } }, new URL(address).host))])
 }
 
+/** The age stands outside the alert, which screen readers would repeat with each change. */
+function NoQuorum({ staleMs }: { readonly staleMs: number }): JSX.Element {
+  return h('p', { class: 'silence' },
+    h('span', { role: 'alert' }, `This peer has no quorum. ${noQuorumEffect} `),
+    h('span', null, `What you see is about ${duration(staleMs)} old.`))
+}
+
 /** Ticks by itself, so that the rest of the page need not. */
 function Remaining({ endMs, signOut }: { readonly endMs: number; readonly signOut: () => void }): JSX.Element {
   const now = useNow()
@@ -132,7 +140,7 @@ export function Frame({ user, endMs, signOut }: FrameProps): JSX.Element {
   const [visit, again] = useAddress()
   const readable = useNamespaces()
   const main = useRef<HTMLElement>(null)
-  const silence = useSilence()
+  const { silence, staleMs } = usePulse()
   const top = menuOf(visit.path)
   useKeys()
   // Not later, when the reader may have put the focus somewhere already.
@@ -160,7 +168,8 @@ export function Frame({ user, endMs, signOut }: FrameProps): JSX.Element {
         h('span', { title: user }, user.split(':').at(-1)), h(Remaining, { endMs, signOut }),
         h('button', { class: 'small', onClick: toggleTheme, 'aria-label': 'Light or dark' }, '◐'), h('button', { class: 'small', onClick: signOut }, 'Sign out'))),
     h('main', { ref: main, tabIndex: -1 }, silence === undefined ? undefined : h(Silence, { others: silence }),
+      staleMs === undefined ? undefined : h(NoQuorum, { staleMs }),
       readable !== undefined && !readable.everywhere && readable.names.length === 0 ? h('p', { class: 'findings' }, 'You may not read anything in any namespace. Whoever looks after the cluster can give you a role.') : undefined,
-      page(visit)),
+      page(visit, staleMs !== undefined)),
     h(Asking, {}))
 }

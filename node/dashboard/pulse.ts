@@ -1,7 +1,7 @@
 // Whether the page is live. A peer that is switched off closes no connection, so a watch alone would go on showing the past as if it
 // were the present. Therefore the peer is asked every few seconds, and when it answers again everything is read anew.
 import { useEffect, useState } from 'preact/hooks'
-import { read, Refused } from './api.ts'
+import { ageWithoutQuorum, read } from './api.ts'
 import { reopenCollections } from './collection.ts'
 import type { PeersView } from './objects.ts'
 
@@ -18,17 +18,29 @@ const trusted = new Set(['leader', 'voter', 'learner', 'mirror'])
 const othersOf = ({ peers }: PeersView): readonly string[] =>
   peers.flatMap(({ apiServer = '', state, pid, role }) => (trusted.has(role) && state === 'alive' && apiServer !== '' && pid === undefined ? [`${apiServer}/dashboard/`] : []))
 
-/** Undefined while the peer answers; else where other dashboards are. */
-export function useSilence(): readonly string[] | undefined {
+/** Why the page is not live, if it is not. */
+export interface Pulse {
+  /** Undefined while the peer answers; else where other dashboards are. */
+  readonly silence: readonly string[] | undefined
+  /** Undefined unless the peer says that it has no quorum; then the age of what it shows. */
+  readonly staleMs: number | undefined
+}
+
+/** Asks the peer every few seconds. */
+export function usePulse(): Pulse {
+  const [staleMs, setStaleMs] = useState<number | undefined>(undefined)
   const [silence, set] = useState<readonly string[] | undefined>(undefined)
   useEffect(() => {
     let isSilent = false
     // Asked for while there is an answer. Who may not see the peers does without.
     let others: readonly string[] = []
     read<PeersView>('/shoal/peers').then((view) => { others = othersOf(view).slice(0, othersMost) }, () => undefined)
+    const askAge = (): Promise<void> => ageWithoutQuorum(AbortSignal.timeout(patienceMs)).then(setStaleMs)
+    // While the page loads, a late answer is no silence; the first beat decides that.
+    askAge().catch(() => undefined)
     const beat = async (): Promise<void> => {
       const wasSilent = isSilent
-      isSilent = await read('/dashboard/session', AbortSignal.timeout(patienceMs)).then(() => false, (error: unknown) => !(error instanceof Refused))
+      isSilent = await askAge().then(() => false, () => true)
       if (wasSilent && !isSilent) reopenCollections()
       if (wasSilent !== isSilent) set(isSilent ? others : undefined)
     }
@@ -36,5 +48,5 @@ export function useSilence(): readonly string[] | undefined {
     const timer = setInterval(() => { if (!document.hidden) void beat() }, beatMs)
     return () => clearInterval(timer)
   }, [])
-  return silence
+  return { silence, staleMs: silence === undefined ? staleMs : undefined }
 }

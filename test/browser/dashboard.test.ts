@@ -227,6 +227,21 @@ describe('browser / dashboard', () => {
     await page.getByRole('link', { name: 'meanwhile-7d4b9-77' }).waitFor()
   })
 
+  it('says that there is no quorum and how old the page is, until the quorum is back', async () => {
+    const page = await at('/pods')
+    const { agreed } = cluster.api
+    agreed.loss = { forMs: 41_000, lastContactAgoMs: 42_000 }
+    agreed.hasMajority = false
+    try {
+      await page.getByText(/What you see is about 42 ?s old/).waitFor()
+      match(await page.getByRole('alert').innerText(), /has no quorum/)
+      deepEqual(await violations(page), [])
+    } finally {
+      agreed.hasMajority = true
+    }
+    await page.getByRole('alert').waitFor({ state: 'detached' })
+  })
+
   it('is live: what changes in the cluster changes on the page', async () => {
     const page = await at('/pods')
     await page.getByRole('link', { name: 'search-7d4b9-9' }).waitFor()

@@ -1,6 +1,6 @@
 // Agreement of one: a twin of the peer zone's agreed state over a memory store, for tests of what stands on it. It can lose
 // its majority and get it back; it applies each transaction at once, through the store's own way in.
-import type { AgreedState, NoAgreement } from '../../node/base/agreed-state.ts'
+import type { AgreedState, NoAgreement, QuorumLoss } from '../../node/base/agreed-state.ts'
 import type { Clock } from '../../node/base/clock.ts'
 import { defineError } from '../../node/base/errors.ts'
 import { noMetrics } from '../../node/base/metrics.ts'
@@ -25,6 +25,8 @@ export class SingleAgreed implements AgreedState<Transaction, TransactionResult>
   readonly #clock: Clock
   #index = 0
   hasMajority = true
+  /** What it says while it has no majority. */
+  loss: QuorumLoss = { forMs: 0, lastContactAgoMs: 0 }
   commits = 0
   /** Hears what is applied. */
   recorder: Pick<ChangeRecorder, 'add'> | undefined
@@ -49,6 +51,10 @@ export class SingleAgreed implements AgreedState<Transaction, TransactionResult>
     if (!this.hasMajority) return Promise.reject(NoAgreementTwin.make('noMajority'))
     this.barriers++
     return Promise.resolve(this.store.revision())
+  }
+
+  quorumLoss(): QuorumLoss | undefined {
+    return this.hasMajority ? undefined : this.loss
   }
 
   quorum(): boolean {

@@ -39,6 +39,7 @@ const libraries: { readonly [address: string]: Library } = {
   'answer.js': shared('why/answer.ts'),
   'near-labels.js': shared('why/near-labels.ts'),
   'back-off.js': { name: '(?:\\.\\./)+base/back-off.ts', file: () => join(pages, '../base/back-off.ts') },
+  'no-quorum.js': shared('no-quorum.ts'),
   'yaml.js': { name: 'js-yaml', file: () => join(dirname(resolve('js-yaml')), 'browser/js-yaml.esm.min.mjs') },
 }
 

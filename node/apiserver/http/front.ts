@@ -39,6 +39,7 @@ import type { Connections } from './connections.ts'
 import { withDeprecation } from './deprecations.ts'
 import { impersonate } from './impersonation.ts'
 import { pour } from './long-answer.ts'
+import { withQuorumWarning } from './quorum-warning.ts'
 import { labelsOf, RequestMetrics } from './request-metrics.ts'
 import { TimeLimit } from './time-limit.ts'
 import { warningHeaders } from './warnings.ts'
@@ -104,7 +105,7 @@ export class Front {
     const [path = '/', search = ''] = splitTarget(sent.target)
     const query = new URLSearchParams(search)
     const info = requestInfo(sent.method, path, query)
-    const exchange = withDeprecation(sent, info)
+    const exchange = withDeprecation(tellsAge(path, info) ? withQuorumWarning(sent, this.#deps.storage) : sent, info)
     const auditor = isDashboard(path) ? undefined : this.#deps.auditing.auditor()
     const serving = auditor === undefined ? this.#guarded(exchange, { path, query, info, trail: undefined }) : this.#audited(auditor, exchange, { path, query, info })
     const code = await serving.catch((error: unknown) => {
@@ -325,6 +326,11 @@ export class Front {
 /** How old the copy is that an answer came from; a 404 of it has them as well, for it may only be too old to know. */
 function ageHeaders(stale: Staleness): { readonly [name: string]: string } {
   return { 'x-shoal-revision': String(stale.revision), 'x-shoal-revision-age-ms': String(Math.round(stale.ageMs)) }
+}
+
+/** Logs and proxied pages are live also without a quorum. The dashboard learns the age when it checks its session. */
+function tellsAge(path: string, info: RequestInfo): boolean {
+  return info.kind === 'resource' ? !longRunningSubresources.has(info.subresource) : path === '/dashboard/session'
 }
 
 function splitTarget(target: string): readonly [string, string] {

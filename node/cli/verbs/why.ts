@@ -4,10 +4,11 @@ import type { Client } from '../../client/client.ts'
 import { isNotFound } from '../../client/errors.ts'
 import { badArgument, requestRefused } from '../errors.ts'
 import { clusterFlags, withClient } from '../kube-client.ts'
-import type { Verb } from '../verb.ts'
+import type { CliContext, Flags, Verb } from '../verb.ts'
+import type { IsStale } from '../why/lines.ts'
 
 /** What is to be printed, once there is a client. */
-type Question = (client: Client) => Promise<readonly string[]>
+type Question = (client: Client, isStale: IsStale) => Promise<readonly string[]>
 
 const expected = 'a URL, the name of a Pod, or a kind with a name, as in deployment/web, service/web, ingress/web, pvc/data, namespace/shop or node/peer-1'
 
@@ -15,7 +16,7 @@ async function aboutUrl(target: string, namespace: string | undefined): Promise<
   const url = URL.parse(target)
   if (url === null || !['http:', 'https:'].includes(url.protocol)) throw badArgument.make({ argument: target, expected: 'a URL that begins with http:// or https://' })
   const [{ urlLines }, { scopeOf }] = await Promise.all([import('../why/url-lines.ts'), import('../why/reading.ts')])
-  return async (client) => urlLines(client, url, await scopeOf(client, namespace))
+  return async (client, isStale) => urlLines(client, url, await scopeOf(client, namespace), undefined, isStale)
 }
 
 async function aboutObject(target: string, namespace: string): Promise<Question> {
@@ -26,14 +27,31 @@ async function aboutObject(target: string, namespace: string): Promise<Question>
   if (kind === undefined || name === '') throw badArgument.make({ argument: target, expected })
   const where = isNamespaced(kind) ? ` in the namespace ${namespace}` : ''
   const hint = second !== undefined ? '' : name.includes('.') ? ` (a site is asked about as https://${name})` : ` (other kinds are named as in deployment/${name})`
-  return (client) => whyLines(client, { kind: word, namespace, name }).catch((error: unknown) => {
+  return (client, isStale) => whyLines(client, { kind: word, namespace, name }, isStale).catch((error: unknown) => {
     throw isNotFound(error) ? requestRefused.make({ message: `there is no ${kind.kind} ${name}${where}${hint}` }, error) : error
   })
 }
 
 async function aboutAll(namespace: string | undefined): Promise<Question> {
   const [{ troubleLines }, { scopeOf }] = await Promise.all([import('../why/lines.ts'), import('../why/reading.ts')])
-  return async (client) => troubleLines(client, await scopeOf(client, namespace))
+  return async (client, isStale) => troubleLines(client, await scopeOf(client, namespace), isStale)
+}
+
+/** Prints the answer, and before it that there is no quorum, if so. */
+async function answer(context: CliContext, flags: Flags, question: Question, namespace = ''): Promise<void> {
+  const { Freshness } = await import('../why/freshness.ts')
+  const { noQuorumDetails, noQuorumLine } = await import('../why/quorum-lines.ts')
+  const freshness = new Freshness()
+  const isStale = (): boolean => freshness.ageMs !== undefined
+  const print = async (client: Client): Promise<void> => {
+    const lines = await freshness.afterElection(() => question(client, isStale)).finally(() => {
+      // Also before an error: an object that an old copy lacks may exist.
+      if (freshness.ageMs !== undefined) context.out(noQuorumLine(freshness.ageMs))
+    })
+    const details = isStale() ? [...await noQuorumDetails(client, namespace), ''] : []
+    for (const line of [...details, ...lines]) context.out(line)
+  }
+  await withClient(context, flags, print, { onHeaders: (headers) => freshness.observe(headers) })
 }
 
 export const whyVerb: Verb = {
@@ -44,7 +62,7 @@ export const whyVerb: Verb = {
   run: async (context, [target], flags) => {
     const namespace = typeof flags['namespace'] === 'string' ? flags['namespace'] : undefined
     const asked = target === undefined ? aboutAll(namespace) : target.includes('://') ? aboutUrl(target, namespace) : aboutObject(target, namespace ?? 'default')
-    for (const line of await withClient(context, flags, await asked)) context.out(line)
+    await answer(context, flags, await asked, namespace)
     return 0
   },
 }

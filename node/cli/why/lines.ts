@@ -20,6 +20,12 @@ export interface Subject {
 /** So many troubles are explained at once; the others are named. */
 const mostTroubles = 30
 
+/** Whether what was read so far came from a peer without a quorum. */
+export type IsStale = () => boolean
+
+/** Takes the place of every line that says that all is well: an old copy of the state cannot know that. */
+const noFaultKnown = 'No other fault was known when the quorum was lost.'
+
 const indented = (lines: readonly string[]): readonly string[] => lines.map((line) => `  ${line}`)
 
 /** `home`: the namespace that goes without saying. */
@@ -50,20 +56,29 @@ async function answerLines(client: Client, answer: Answer): Promise<readonly str
 }
 
 /** What is wrong with the object, what to do, and how the logs of failing containers end; one line if all is well. Rejects if it is not there. */
-export async function whyLines(client: Client, { kind: word, namespace, name }: Subject): Promise<readonly string[]> {
+export async function whyLines(
+  client: Client,
+  { kind: word, namespace, name }: Subject,
+  isStale?: IsStale,
+): Promise<readonly string[]> {
   const kind = kindNamed(word)
   if (kind === undefined) throw badArgument.make({ argument: `${word}/${name}`, expected: 'a kind that `shoal why` explains' })
   const subject = { kind, namespace: isNamespaced(kind) ? namespace : '', name }
   const answer = await explained(client, (world) => why(subject, world))
-  if (typeof answer !== 'string') return answerLines(client, answer)
+  if (typeof answer !== 'string') return answerLines(client, isStale?.() ? { ...answer, well: noFaultKnown } : answer)
   // Rejects with the server's own words for what is missing or hidden.
   await resourceOf(client, subject).get(name, subject.namespace)
   throw requestRefused.make({ message: `the ${kind.kind} ${name} was made just now; ask again` })
 }
 
 /** All that is in trouble in these namespaces; an empty name is all of them. */
-export async function troubleLines(client: Client, namespaces: readonly string[]): Promise<readonly string[]> {
+export async function troubleLines(
+  client: Client,
+  namespaces: readonly string[],
+  isStale?: IsStale,
+): Promise<readonly string[]> {
   const answers = await explained(client, (world) => whyAll(namespaces, world))
+  if (answers.length === 0 && isStale?.()) return [noFaultKnown]
   if (answers.length === 0) return [namespaces.includes('') ? 'Nothing is in trouble.' : `Nothing is in trouble in ${listed(namespaces)}.`]
   const lines: string[] = []
   for (const answer of answers.slice(0, mostTroubles)) lines.push(...(lines.length === 0 ? [] : ['']), ...await titledLines(client, answer, ''))

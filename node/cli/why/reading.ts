@@ -35,7 +35,7 @@ async function fetchItems(client: Client, query: Query): Promise<readonly Item[]
 }
 
 /** A handler for `catch` that answers `otherwise` for whatever the server refuses, and throws again if it was not reached. */
-const ifRefused = (otherwise: JsonObject) => (error: unknown): JsonObject => {
+export const ifRefused = (otherwise: JsonObject) => (error: unknown): JsonObject => {
   if (!(error instanceof ApiError)) throw error
   return otherwise
 }
@@ -43,7 +43,8 @@ const ifRefused = (otherwise: JsonObject) => (error: unknown): JsonObject => {
 /** What the API answers is JSON. */
 const isDocument = (answer: unknown): answer is JsonObject => typeof answer === 'object' && answer !== null && !Array.isArray(answer)
 
-async function fetchDocument(client: Client, path: string): Promise<JsonObject> {
+/** What the API answers at a path. */
+export async function fetchDocument(client: Client, path: string): Promise<JsonObject> {
   const answer = await client.transport.send({ method: 'GET', path })
   return isDocument(answer) ? answer : {}
 }

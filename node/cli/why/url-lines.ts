@@ -6,7 +6,7 @@ import { isWell } from '../../objects/why/answer.ts'
 import type { Request } from '../../objects/why/routing.ts'
 import { whyUrl } from '../../objects/why/url.ts'
 import { plainLine } from '../pod-words.ts'
-import { linesOfCauses, whyLines } from './lines.ts'
+import { type IsStale, linesOfCauses, whyLines } from './lines.ts'
 import { explained } from './reading.ts'
 import { hostOf, portOf, visit } from './visit.ts'
 import type { Reached, Resolver } from './visit.ts'
@@ -25,14 +25,21 @@ function securedUrl(url: URL, { attempts }: Reached): URL | undefined {
 }
 
 /** What is wrong on the way to a URL. Its Ingress or route is looked for in `namespaces`; an empty name is all of them. */
-export async function urlLines(client: Client, url: URL, namespaces: readonly string[], resolver?: Resolver): Promise<readonly string[]> {
+export async function urlLines(
+  client: Client,
+  url: URL,
+  namespaces: readonly string[],
+  resolver?: Resolver,
+  isStale?: IsStale,
+): Promise<readonly string[]> {
   // The name of a Service leads somewhere only inside the cluster.
   const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc(?:\.cluster\.local)?$/.exec(hostOf(url)) ?? []
-  if (name !== undefined && namespace !== undefined) return whyLines(client, { kind: 'Service', namespace, name })
+  if (name !== undefined && namespace !== undefined) return whyLines(client, { kind: 'Service', namespace, name }, isStale)
   const reached = await visit(url, resolver)
   const next = securedUrl(url, reached)
-  if (next !== undefined) return [`ok  It redirects to ${next.href}`, ...await urlLines(client, next, namespaces, resolver)]
+  if (next !== undefined) return [`ok  It redirects to ${next.href}`, ...await urlLines(client, next, namespaces, resolver, isStale)]
   const { passed, causes } = await explained(client, (world) => whyUrl({ request: requestOf(url), ...reached }, world.surveying(namespaces)))
   const told = await linesOfCauses(client, { namespace: '', name: '' }, causes)
-  return [...passed.map((link) => plainLine(`ok  ${link}`)), ...(isWell({ causes }) ? ['All is well.'] : []), ...told]
+  const well = isStale?.() ? 'The site answers, also without a quorum.' : 'All is well.'
+  return [...passed.map((link) => plainLine(`ok  ${link}`)), ...(isWell({ causes }) ? [well] : []), ...told]
 }

@@ -1,7 +1,7 @@
 // Tokens for people who sign in to the dashboard: of one service account with an administrator's rights, made when first needed.
 // Who may use the daemon's own socket has these rights already. For lesser rights `kubectl create token` makes a token of any account.
 // Source: Kubernetes API reference, TokenRequest.
-import { isAlreadyExists } from '../../client/errors.ts'
+import { ifNotFound, isAlreadyExists } from '../../client/errors.ts'
 import type { Transport } from '../../client/types.ts'
 import { stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -21,9 +21,12 @@ const objects: readonly { readonly path: string; readonly body: JsonObject }[] =
   },
 ]
 
-/** A token that is valid for `seconds`, at least 600. Rejects with ApiError, among others without a majority. */
+/** A token that is valid for `seconds`, at least 600. Rejects with ApiError, among others the first time without a majority. */
 export async function dashboardToken(transport: Transport, seconds: number): Promise<{ readonly token: string; readonly expires: string }> {
   for (const { path, body } of objects) {
+    // Reading needs no quorum, and the dashboard is wanted most when there is none.
+    const present = await transport.send({ method: 'GET', path: `${path}/${account}` }).catch(ifNotFound(undefined))
+    if (present !== undefined) continue
     try {
       await transport.send({ method: 'POST', path, body })
     } catch (error) {

@@ -50,7 +50,8 @@ function OtherTroubles({ namespace, ofPods }: { readonly namespace: string; read
   others.length > shownTroubles ? h('p', { class: 'quiet' }, `and ${others.length - shownTroubles} more, which `, h('code', null, 'shoal why'), ' lists') : undefined)
 }
 
-export function Overview(): JSX.Element {
+export function Overview({ isStale = false }: { readonly isStale?: boolean }): JSX.Element {
+  const noTrouble = isStale ? 'None was known when the quorum was lost.' : 'Every Pod is well.'
   const namespace = namespaceNow()
   const nodes = useCollection<Node>(pathOf(kinds.nodes))
   const pods = useCollection<Pod>(pathOf(kinds.pods, namespace))
@@ -69,7 +70,7 @@ export function Overview(): JSX.Element {
       h(Tally, { title: 'Deployments', to: '/workloads', all: deployments.items.map((one) => judged(workloadHealth('Deployment', one), troubleOf(ofWorkloads, kinds.deployments, one))) }),
       h(Tally, { title: 'Pods', to: '/pods', all: fares.map(({ health }) => health) })),
     h('div', { class: 'two' },
-      card('Pods in trouble', absence(pods, 'Pods') ?? (troubled.length === 0 ? empty('Every Pod is well.') : h('ul', { class: 'lines' }, troubled.slice(0, shownTroubles).map(({ pod, health }) =>
+      card('Pods in trouble', absence(pods, 'Pods') ?? (troubled.length === 0 ? empty(noTrouble) : h('ul', { class: 'lines' }, troubled.slice(0, shownTroubles).map(({ pod, health }) =>
         h('li', { key: pod.metadata.uid }, h('span', null, link(podLink(pod.metadata.namespace ?? '', pod.metadata.name), pod.metadata.name), where(pod.metadata.namespace)), badge(health),
           h('small', { class: 'why' }, troubleOf(troubles, kinds.pods, pod)))))),
       troubled.length > shownTroubles ? h('a', { href: hashOf({ path: '/pods', namespace: undefined, state: 'bad' }) }, `and ${troubled.length - shownTroubles} more`) : undefined),

@@ -92,7 +92,7 @@ export function Peers(): JSX.Element {
   return h('section', { class: 'card peers', 'aria-label': 'Peers' },
     h('h2', null, 'Peers', h('small', null, `term ${view.term} · revision ${view.revision}${view.incarnation > 1 ? ` · incarnation ${view.incarnation}` : ''}`)),
     trouble === '' ? undefined : h('p', { class: 'trouble', role: 'alert' }, `Not live: ${trouble}`),
-    hasMajority(view) ? undefined : h('p', { class: 'trouble', role: 'alert' }, 'Most of those who vote are not heard. Until they are back, nothing can be changed; what runs goes on, but for Pods of StatefulSets, which stop.'),
+    hasMajority(view) ? undefined : h('p', { class: 'trouble', role: 'alert' }, 'Most of those who vote are not heard. Until they are back, nothing can be changed; what runs goes on, but for Pods that need a lease, which stop.'),
     view.census?.map((line) => h('p', { class: 'quiet census' }, line.replace(/^./, (first) => first.toUpperCase()), '.')),
     h('div', { class: 'peers-body' },
       h(Ring, { view }),

@@ -32,6 +32,7 @@ export function concealing(agreed: AgreedState<Transaction, TransactionResult>, 
     commit: async ({ conditions, writes }, timeoutMs, signal) => agreed.commit({ conditions, writes: writes.map(conceal) }, timeoutMs, signal),
     barrier: (timeoutMs, signal) => agreed.barrier(timeoutMs, signal),
     quorum: () => agreed.quorum(),
+    quorumLoss: () => agreed.quorumLoss(),
   }
 }
 

@@ -62,13 +62,13 @@ const warning = (text: string): Finding => ({ level: 'warning', text })
 function agreement(own: Sight, looked: readonly Looked[], nameOf: (peer: string) => string): readonly Finding[] {
   if (own.quorum) return []
   const voters = own.role === 'guest' ? votersBy(looked) : own.voters
-  if (voters === undefined) return [broken(`no peer that holds the state answers ${own.name}, which has no copy of it: nothing changes there, and its Pods that must be unique are stopped`)]
+  if (voters === undefined) return [broken(`no peer that holds the state answers ${own.name}, which has no copy of it: nothing changes there, and its Pods that need a lease are stopped`)]
   const answering = new Set([own.peer, ...looked.flatMap(({ sight }) => (sight === undefined ? [] : [sight.peer]))])
   const missing = voters.filter((voter) => !answering.has(voter)).map(nameOf)
   const there = voters.length - missing.length
   const needed = Math.floor(voters.length / 2) + 1
   if (there >= needed) return [warning(`no leader is known although ${there} of ${voters.length} voters answer: an election may be under way`)]
-  return [broken(`no majority: ${there} of ${voters.length} voters answer and ${needed} are needed; missing ${missing.join(', ')}: nothing is written, and Pods that must be unique are stopped`)]
+  return [broken(`no majority: ${there} of ${voters.length} voters answer and ${needed} are needed; missing ${missing.join(', ')}: nothing is written, and Pods that need a lease are stopped`)]
 }
 
 /** Who votes, as the full peer has it that answered and knows most; undefined if none did. */

@@ -7,7 +7,7 @@ import type { EngineStatus } from '../../../protocol/engine/types.ts'
 import { decodeEntries, encodeTransaction } from '../../../protocol/message/codec.ts'
 import type { Entry } from '../../../protocol/message/entry.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
-import type { AgreedState } from '../../base/agreed-state.ts'
+import type { AgreedState, QuorumLoss } from '../../base/agreed-state.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { Metrics } from '../../base/metrics.ts'
 import { waitedTooLong } from '../../store/errors.ts'
@@ -17,6 +17,7 @@ import { majorityWaitMs } from '../limits.ts'
 import { diskFullGauge, proposalSeconds, quorumGauge } from '../metrics.ts'
 import { type FullDisk, FullDisks } from './full-disks.ts'
 import { Proposals, type ProposalCounter } from './proposals.ts'
+import { QuorumHistory } from './quorum-history.ts'
 import { mayChangeRecords } from './record-changes.ts'
 import type { Order } from '../types.ts'
 
@@ -46,6 +47,7 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
   readonly #deps: AgreementDeps
   readonly #self: PeerId
   readonly #proposals: Proposals
+  readonly #quorumHistory: QuorumHistory
   readonly #reads = new Map<number, Reading>()
   readonly #waiters = new Set<() => void>()
   #lastContext = 0
@@ -65,6 +67,7 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
     this.#deps = deps
     this.#self = self
     this.#proposals = new Proposals(deps.clock)
+    this.#quorumHistory = new QuorumHistory(deps.clock)
     this.disks = new FullDisks({ ...deps, status: () => this.#status }, self)
   }
 
@@ -119,6 +122,10 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
     return !this.#stopped && !this.#removed && this.#status?.quorum === true
   }
 
+  quorumLoss(): QuorumLoss | undefined {
+    return this.#quorumHistory.loss()
+  }
+
   status(): EngineStatus | undefined {
     return this.#status
   }
@@ -126,6 +133,7 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
   /** The peer thread told how it stands. */
   told(status: EngineStatus): void {
     this.#status = status
+    this.#quorumHistory.record(status.quorum)
     this.#deps.metrics.gauge(quorumGauge).set({}, status.quorum ? 1 : 0)
     if (status.quorum) for (const wake of [...this.#waiters]) wake()
   }

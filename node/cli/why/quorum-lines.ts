@@ -1,0 +1,45 @@
+// The lines with which `shoal why` begins when there is no quorum: who is missing, what has stopped, and the remedy.
+import type { Client } from '../../client/client.ts'
+import { objectsIn, stringIn } from '../../objects/access.ts'
+import { noQuorumEffect } from '../../objects/no-quorum.ts'
+import { isPodActive } from '../../objects/pods/lifecycle.ts'
+import { shortDuration } from '../../objects/times.ts'
+import { needsLease } from '../../objects/unique-pods.ts'
+import { kinds } from '../../objects/why/kinds.ts'
+import { listed } from '../../objects/why/words.ts'
+import { ifThere, type World } from '../../objects/why/world.ts'
+import { plainLine } from '../pod-words.ts'
+import { explained, fetchDocument, ifRefused } from './reading.ts'
+
+/** None for a user who may not see the peers. */
+async function missingMachines(client: Client): Promise<readonly string[]> {
+  const peers = objectsIn(await fetchDocument(client, '/shoal/peers').catch(ifRefused({})), 'peers')
+  const silent = peers.filter((peer) => ['suspect', 'dead'].includes(stringIn(peer, 'state')))
+  return silent.map((peer) => stringIn(peer, 'name'))
+}
+
+function leasedPods(world: World): readonly string[] {
+  return world.surveyed(kinds.pods).filter(isPodActive).flatMap((pod) => {
+    const { namespace = '', name } = pod.metadata
+    const node = pod.spec?.nodeName
+    const isLeased = needsLease(pod, (claim) => ifThere(world.get(kinds.claims, namespace, claim)))
+    return isLeased && node !== undefined ? [`${namespace}/${name} on ${node}`] : []
+  })
+}
+
+/** The one line that needs no further request. */
+export const noQuorumLine = (ageMs: number): string =>
+  `There is no quorum at the peer that answers. What it knows is about ${shortDuration(ageMs)} old.`
+
+/** What stands below that line. Pods are looked for in `namespace`; an empty name is all of them. */
+export async function noQuorumDetails(client: Client, namespace: string): Promise<readonly string[]> {
+  const missing = await missingMachines(client)
+  const leased = await explained(client, (world) => leasedPods(world.surveying([namespace])))
+  return [
+    ...(missing.length === 0 ? [] : [`It does not reach ${listed(missing)}.`]),
+    noQuorumEffect,
+    ...(leased.length === 0 ? [] : [`These stop unless their own machine reaches a quorum: ${listed(leased)}.`]),
+    'Bring the missing machines or their line back; `shoal doctor` says more.',
+    'Only if they are lost for good: `shoal recover`.',
+  ].map((line) => plainLine(`  ${line}`))
+}

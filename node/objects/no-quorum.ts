@@ -1,0 +1,10 @@
+// What the API server, `shoal why` and the dashboard share about answers that are given without a quorum. Pure.
+
+/** Header of an answer from a peer that has lost its quorum: the age of its copy of the state, in milliseconds. */
+export const noQuorumHeader = 'x-shoal-no-quorum-age-ms'
+
+/** A shorter loss of the quorum is taken for an election, and nobody is warned of it. */
+export const electionGraceMs = 5_000
+
+/** What the loss means for users. */
+export const noQuorumEffect = 'Nothing can be changed. What runs goes on, except for Pods that need a lease.'

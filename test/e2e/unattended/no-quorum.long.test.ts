@@ -1,0 +1,32 @@
+// What followers and guests say of the quorum: they pass on the answers of a full peer.
+import { equal, match } from 'node:assert/strict'
+import type { TestCluster } from '../../support/cluster.ts'
+import { eventually } from '../../support/eventually.ts'
+import { named, upWithFollowers } from './followers.ts'
+
+describe('e2e / no quorum, through followers and guests', function () {
+  this.timeout(400_000)
+  let cluster: TestCluster
+
+  before(async () => {
+    cluster = await upWithFollowers('--guests', '1')
+  })
+  after(() => cluster?.purge())
+
+  it('doctor on a follower has the single points of failure, and kubectl warns through both', async () => {
+    const [follower = ''] = await named(cluster, 'peer-1', 'follower')
+    const [guest = ''] = await named(cluster, 'peer-1', 'guest')
+    const doctor = await cluster.shoal('doctor', '--data-dir', cluster.dataDirectory(follower))
+    match(doctor.stdout, /if one machine or line fails:\n {2}site .*: survives any one/)
+    const warningThrough = async (name: string): Promise<string> => {
+      const server = ['--server', `https://${cluster.address(name)}:6443`, '--tls-server-name', 'kubernetes']
+      return (await cluster.kubectlOn(follower, ['get', 'nodes', ...server])).stderr
+    }
+    equal(await warningThrough(follower), '')
+    const voters = await named(cluster, 'peer-1', 'leader', 'voter')
+    await Promise.all(voters.slice(1).map((name) => cluster.local.killMachine(name)))
+    for (const name of [follower, guest]) {
+      await eventually(`a warning through ${name}`, async () => /no quorum/.test(await warningThrough(name)), 90_000)
+    }
+  })
+})
