@@ -24,15 +24,15 @@ export interface Condition {
   readonly status: string
   readonly reason?: string
   readonly message?: string
-  readonly lastTransitionTime?: string
+  readonly lastTransitionTime?: string | null
 }
 
 interface StateDetail {
   readonly reason?: string
   readonly message?: string
   readonly exitCode?: number
-  readonly startedAt?: string
-  readonly finishedAt?: string
+  readonly startedAt?: string | null
+  readonly finishedAt?: string | null
 }
 
 export interface ContainerStatus {

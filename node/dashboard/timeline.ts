@@ -105,7 +105,7 @@ export function replacementEpisodes(pods: readonly Pod[], events: readonly KubeE
     if (next === undefined) return []
     taken.add(next.metadata.uid)
     const ready = next.status?.conditions?.find(({ type }) => type === 'Ready')
-    const endMs = ready?.status !== 'True' || ready.lastTransitionTime === undefined ? undefined : Math.max(beginMs, Date.parse(ready.lastTransitionTime))
+    const endMs = ready?.status !== 'True' || typeof ready.lastTransitionTime !== 'string' ? undefined : Math.max(beginMs, Date.parse(ready.lastTransitionTime))
     const message = `by ${next.metadata.name}${next.spec?.nodeName === undefined ? '' : ` on ${next.spec.nodeName}`}${endMs === undefined ? ', which is not Ready yet' : `, Ready after ${duration(endMs - beginMs)}`}`
     return [{ key: `Replaced/${uid ?? name}`, kind: 'Pod', namespace, name, beginMs, endMs, reason: 'Replaced', message, healedBy: 'Ready' }]
   })

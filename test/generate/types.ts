@@ -1,6 +1,7 @@
 // Makes the TypeScript types of Kubernetes' objects, one file a group and version.
 import { newestRelease, rows, table } from './facts.ts'
 import type { Generated } from './facts.ts'
+import { canBeNull, hasNullZero } from './nulls.ts'
 
 const packageOf = (definition: string): string => definition.slice(0, definition.lastIndexOf('.'))
 const nameOf = (definition: string): string => definition.slice(definition.lastIndexOf('.') + 1)
@@ -25,7 +26,10 @@ for (const [definition, scalar] of table('definitions') as [string, string][]) {
   files.set(file, out)
   const typeOf = (type: string): string => {
     if (type.startsWith('array-of ')) return `readonly (${typeOf(type.slice(9))})[]`
-    if (type.startsWith('map-of ')) return `{ readonly [key: string]: ${typeOf(type.slice(7))} }`
+    if (type.startsWith('map-of ')) {
+      const value = type.slice(7)
+      return `{ readonly [key: string]: ${typeOf(value)}${hasNullZero(value) ? ' | null' : ''} }`
+    }
     const known = scalars[type]
     if (known !== undefined) return known
     const other = fileOf(packageOf(type))
@@ -47,7 +51,8 @@ for (const [definition, scalar] of table('definitions') as [string, string][]) {
     const isRequired = row.required_before || row.required
     const always = isRequired === '1' || (field === 'metadata' && /(Object|List)Meta$/.test(type) && own.some((other) => other.field === 'kind'))
     const key = /^[A-Za-z_$][\w$]*$/.test(field) ? field : JSON.stringify(field)
-    return `  readonly ${key}${always ? '' : '?'}: ${typeOf(type)}${always ? '' : ' | undefined'}`
+    const orNull = canBeNull(`${nameOf(definition)}.${field}`, { ...row, isRequired: always }) ? ' | null' : ''
+    return `  readonly ${key}${always ? '' : '?'}: ${typeOf(type)}${orNull}${always ? '' : ' | undefined'}`
   })
   out.body.push(`export interface ${nameOf(definition)} {\n${lines.join('\n')}\n}\n`)
 }

@@ -55,8 +55,9 @@ async function awaitSites({ client, clock, say }: Connection, conversion: Conver
 }
 
 async function refusalOf({ client, clock }: Connection, { namespace = '', uid = '' }: ObjectMeta, { port, protocol }: PublishedPort): Promise<string | undefined> {
-  const holds = ({ reason, message = '', lastTimestamp = '' }: Event): boolean =>
-    reason === 'PortTaken' && message.startsWith(`Port ${port}/${protocol} `) && clock.wallMs() - Date.parse(lastTimestamp) < refusalHoldsMs
+  const holds = ({ reason, message = '', lastTimestamp }: Event): boolean =>
+    reason === 'PortTaken' && message.startsWith(`Port ${port}/${protocol} `)
+    && clock.wallMs() - Date.parse(lastTimestamp ?? '') < refusalHoldsMs
   const message = (await eventsOf(client, namespace, uid)).findLast(holds)?.message
   // A service that was renamed had the port until the end of this deployment.
   const holder = new RegExp(`the Service ${namespace}/(\\S+) has it`).exec(message ?? '')?.[1]

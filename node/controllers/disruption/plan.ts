@@ -56,6 +56,7 @@ export const asksOwners = ({ spec }: PodDisruptionBudget): boolean => spec?.maxU
 /** Evicted Pods that are still there: they count as gone, unless nothing becomes of it for long. */
 function unconfirmed(budget: PodDisruptionBudget, pods: readonly Pod[], nowMs: number): { readonly [pod: string]: string } {
   const noted = Object.entries(budget.status?.disruptedPods ?? {})
+    .flatMap(([name, since]) => (since === null ? [] : [[name, since] as const]))
   return Object.fromEntries(noted.filter(([name, since]) => {
     const pod = pods.find((one) => one.metadata.name === name)
     return pod !== undefined && pod.metadata.deletionTimestamp === undefined && pastMs(Date.parse(since), nowMs) + disruptionUnconfirmedMs > nowMs

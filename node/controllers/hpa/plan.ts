@@ -38,7 +38,7 @@ export interface Plan {
 export function withCondition(conditions: Conditions, type: string, isTrue: boolean, { reason, message }: Reason, nowMs: number): Conditions {
   const status = isTrue ? 'True' : 'False'
   const old = conditions.find((one) => one.type === type)
-  const lastTransitionTime = old?.status === status && old.lastTransitionTime !== undefined ? old.lastTransitionTime : timestamp(nowMs)
+  const lastTransitionTime = (old?.status === status ? old.lastTransitionTime : undefined) ?? timestamp(nowMs)
   const made = { type, status, lastTransitionTime, reason, message }
   return old === undefined ? [...conditions, made] : conditions.map((one) => (one === old ? made : one))
 }

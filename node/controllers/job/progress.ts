@@ -181,7 +181,7 @@ export function pendingIndexes(job: Job, progress: Progress, count: number, trou
 const endedMs = (pod: Pod, nowMs: number): number => pastMs(endStampMs(pod), nowMs)
 
 function endStampMs(pod: Pod): number {
-  const times = (pod.status?.containerStatuses ?? []).map((status) => status.state?.terminated?.finishedAt).filter((time) => time !== undefined)
+  const times = (pod.status?.containerStatuses ?? []).flatMap((status) => status.state?.terminated?.finishedAt ?? [])
   const last = Math.max(...times.map((time) => Date.parse(time)))
   if (Number.isFinite(last)) return last
   const { creationTimestamp = '', deletionTimestamp, deletionGracePeriodSeconds = 0 } = pod.metadata

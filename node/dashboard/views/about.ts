@@ -17,7 +17,8 @@ export type Fact = readonly [string, ComponentChild]
 
 export const factsList = (facts: readonly Fact[]): JSX.Element => h('dl', { class: 'facts' }, facts.map(([term, value]) => h('div', { key: term }, h('dt', null, term), h('dd', null, value))))
 
-export function conditionsCard(conditions: readonly Condition[] = []): JSX.Element | undefined {
+export function conditionsCard(given?: readonly Condition[] | null): JSX.Element | undefined {
+  const conditions = given ?? []
   if (conditions.length === 0) return undefined
   return card('Conditions', h('ul', { class: 'lines' }, conditions.map((condition) =>
     h('li', { key: condition.type }, h('span', null, h('b', null, condition.type), condition.message === undefined || condition.message === '' ? undefined : h('small', null, condition.message)),

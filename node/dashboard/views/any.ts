@@ -80,7 +80,7 @@ interface Known extends Item {
   readonly data?: { readonly [key: string]: string } | null
   readonly binaryData?: { readonly [key: string]: string } | null
   readonly rules?: Parameters<typeof Rights>[0]['rules']
-  readonly status?: { readonly conditions?: readonly Condition[] }
+  readonly status?: { readonly conditions?: readonly Condition[] | null }
 }
 
 function Facts({ kind, item }: { readonly kind: ServedKind; readonly item: Item }): JSX.Element {

@@ -25,7 +25,7 @@ function growing({ desired, allocated }: Tenant): readonly string[] {
 /** Lower goes first: what makes room, then higher priority, then guaranteed Pods, then who has waited longest. */
 function ranksOf(tenant: Tenant): readonly number[] {
   const { desired } = tenant
-  const since = podCondition(desired, 'PodResizePending')?.lastTransitionTime
+  const since = podCondition(desired, 'PodResizePending')?.lastTransitionTime ?? undefined
   const sinceMs = since === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(since)
   return [Number(growing(tenant).length > 0), -priorityOf(desired), Number(qosClass(desired) !== 'Guaranteed'), sinceMs]
 }

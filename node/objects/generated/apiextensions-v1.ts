@@ -25,7 +25,7 @@ export interface CustomResourceDefinition {
 }
 
 export interface CustomResourceDefinitionCondition {
-  readonly lastTransitionTime?: string | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly observedGeneration?: number | undefined
   readonly reason?: string | undefined
@@ -60,9 +60,9 @@ export interface CustomResourceDefinitionSpec {
 
 export interface CustomResourceDefinitionStatus {
   readonly acceptedNames?: CustomResourceDefinitionNames | undefined
-  readonly conditions?: readonly (CustomResourceDefinitionCondition)[] | undefined
+  readonly conditions?: readonly (CustomResourceDefinitionCondition)[] | null | undefined
   readonly observedGeneration?: number | undefined
-  readonly storedVersions?: readonly (string)[] | undefined
+  readonly storedVersions?: readonly (string)[] | null | undefined
 }
 
 export interface CustomResourceDefinitionVersion {

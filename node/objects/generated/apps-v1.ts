@@ -27,7 +27,7 @@ export interface DaemonSet {
 }
 
 export interface DaemonSetCondition {
-  readonly lastTransitionTime?: string | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status: string
@@ -76,8 +76,8 @@ export interface Deployment {
 }
 
 export interface DeploymentCondition {
-  readonly lastTransitionTime?: string | undefined
-  readonly lastUpdateTime?: string | undefined
+  readonly lastTransitionTime?: string | null | undefined
+  readonly lastUpdateTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status: string
@@ -128,7 +128,7 @@ export interface ReplicaSet {
 }
 
 export interface ReplicaSetCondition {
-  readonly lastTransitionTime?: string | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status: string
@@ -183,7 +183,7 @@ export interface StatefulSet {
 }
 
 export interface StatefulSetCondition {
-  readonly lastTransitionTime?: string | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status: string

@@ -30,8 +30,8 @@ export interface TokenRequest {
 
 export interface TokenRequestSpec {
   readonly audiences: readonly (string)[]
-  readonly boundObjectRef?: BoundObjectReference | undefined
-  readonly expirationSeconds?: number | undefined
+  readonly boundObjectRef?: BoundObjectReference | null | undefined
+  readonly expirationSeconds?: number | null | undefined
 }
 
 export interface TokenRequestStatus {
@@ -60,7 +60,7 @@ export interface TokenReviewStatus {
 }
 
 export interface UserInfo {
-  readonly extra?: { readonly [key: string]: readonly (string)[] } | undefined
+  readonly extra?: { readonly [key: string]: readonly (string)[] | null } | undefined
   readonly groups?: readonly (string)[] | undefined
   readonly uid?: string | undefined
   readonly username?: string | undefined

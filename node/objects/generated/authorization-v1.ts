@@ -83,7 +83,7 @@ export interface SubjectAccessReview {
 }
 
 export interface SubjectAccessReviewSpec {
-  readonly extra?: { readonly [key: string]: readonly (string)[] } | undefined
+  readonly extra?: { readonly [key: string]: readonly (string)[] | null } | undefined
   readonly groups?: readonly (string)[] | undefined
   readonly nonResourceAttributes?: NonResourceAttributes | undefined
   readonly resourceAttributes?: ResourceAttributes | undefined

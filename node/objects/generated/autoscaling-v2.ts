@@ -57,7 +57,7 @@ export interface HorizontalPodAutoscalerBehavior {
 }
 
 export interface HorizontalPodAutoscalerCondition {
-  readonly lastTransitionTime?: string | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status: string
@@ -81,7 +81,7 @@ export interface HorizontalPodAutoscalerSpec {
 
 export interface HorizontalPodAutoscalerStatus {
   readonly conditions?: readonly (HorizontalPodAutoscalerCondition)[] | undefined
-  readonly currentMetrics?: readonly (MetricStatus)[] | undefined
+  readonly currentMetrics?: readonly (MetricStatus)[] | null | undefined
   readonly currentReplicas?: number | undefined
   readonly desiredReplicas: number
   readonly lastScaleTime?: string | undefined

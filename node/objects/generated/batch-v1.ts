@@ -44,8 +44,8 @@ export interface Job {
 }
 
 export interface JobCondition {
-  readonly lastProbeTime?: string | undefined
-  readonly lastTransitionTime?: string | undefined
+  readonly lastProbeTime?: string | null | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status: string
@@ -98,7 +98,7 @@ export interface JobTemplateSpec {
 }
 
 export interface PodFailurePolicy {
-  readonly rules: readonly (PodFailurePolicyRule)[]
+  readonly rules: readonly (PodFailurePolicyRule)[] | null
 }
 
 export interface PodFailurePolicyOnExitCodesRequirement {

@@ -11,8 +11,8 @@ export interface CertificateSigningRequest {
 }
 
 export interface CertificateSigningRequestCondition {
-  readonly lastTransitionTime?: string | undefined
-  readonly lastUpdateTime?: string | undefined
+  readonly lastTransitionTime?: string | null | undefined
+  readonly lastUpdateTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status: string
@@ -28,7 +28,7 @@ export interface CertificateSigningRequestList {
 
 export interface CertificateSigningRequestSpec {
   readonly expirationSeconds?: number | undefined
-  readonly extra?: { readonly [key: string]: readonly (string)[] } | undefined
+  readonly extra?: { readonly [key: string]: readonly (string)[] | null } | undefined
   readonly groups?: readonly (string)[] | undefined
   readonly request: string
   readonly signerName: string

@@ -37,7 +37,7 @@ export interface AzureDiskVolumeSource {
 export interface AzureFilePersistentVolumeSource {
   readonly readOnly?: boolean | undefined
   readonly secretName: string
-  readonly secretNamespace?: string | undefined
+  readonly secretNamespace?: string | null | undefined
   readonly shareName: string
 }
 
@@ -228,7 +228,7 @@ export interface ContainerExtendedResourceRequest {
 }
 
 export interface ContainerImage {
-  readonly names?: readonly (string)[] | undefined
+  readonly names?: readonly (string)[] | null | undefined
   readonly sizeBytes?: number | undefined
 }
 
@@ -262,17 +262,17 @@ export interface ContainerState {
 }
 
 export interface ContainerStateRunning {
-  readonly startedAt?: string | undefined
+  readonly startedAt?: string | null | undefined
 }
 
 export interface ContainerStateTerminated {
   readonly containerID?: string | undefined
   readonly exitCode: number
-  readonly finishedAt?: string | undefined
+  readonly finishedAt?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly signal?: number | undefined
-  readonly startedAt?: string | undefined
+  readonly startedAt?: string | null | undefined
 }
 
 export interface ContainerStateWaiting {
@@ -418,11 +418,11 @@ export interface Event {
   readonly action?: string | undefined
   readonly apiVersion?: string | undefined
   readonly count?: number | undefined
-  readonly eventTime?: string | undefined
-  readonly firstTimestamp?: string | undefined
+  readonly eventTime?: string | null | undefined
+  readonly firstTimestamp?: string | null | undefined
   readonly involvedObject: ObjectReference
   readonly kind?: string | undefined
-  readonly lastTimestamp?: string | undefined
+  readonly lastTimestamp?: string | null | undefined
   readonly message?: string | undefined
   readonly metadata: ObjectMeta
   readonly reason?: string | undefined
@@ -443,7 +443,7 @@ export interface EventList {
 
 export interface EventSeries {
   readonly count?: number | undefined
-  readonly lastObservedTime?: string | undefined
+  readonly lastObservedTime?: string | null | undefined
 }
 
 export interface EventSource {
@@ -500,7 +500,7 @@ export interface GCEPersistentDiskVolumeSource {
 
 export interface GRPCAction {
   readonly port: number
-  readonly service?: string | undefined
+  readonly service?: string | null | undefined
 }
 
 export interface GitRepoVolumeSource {
@@ -629,7 +629,7 @@ export interface LimitRangeList {
 }
 
 export interface LimitRangeSpec {
-  readonly limits: readonly (LimitRangeItem)[]
+  readonly limits: readonly (LimitRangeItem)[] | null
 }
 
 export interface LinuxContainerUser {
@@ -678,7 +678,7 @@ export interface Namespace {
 }
 
 export interface NamespaceCondition {
-  readonly lastTransitionTime?: string | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status: string
@@ -726,8 +726,8 @@ export interface NodeAllocatableResourceClaimStatus {
 }
 
 export interface NodeCondition {
-  readonly lastHeartbeatTime?: string | undefined
-  readonly lastTransitionTime?: string | undefined
+  readonly lastHeartbeatTime?: string | null | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status: string
@@ -862,8 +862,8 @@ export interface PersistentVolumeClaim {
 }
 
 export interface PersistentVolumeClaimCondition {
-  readonly lastProbeTime?: string | undefined
-  readonly lastTransitionTime?: string | undefined
+  readonly lastProbeTime?: string | null | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status: string
@@ -1001,8 +1001,8 @@ export interface PodCertificateProjection {
 }
 
 export interface PodCondition {
-  readonly lastProbeTime?: string | undefined
-  readonly lastTransitionTime?: string | undefined
+  readonly lastProbeTime?: string | null | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly observedGeneration?: number | undefined
   readonly reason?: string | undefined
@@ -1200,7 +1200,7 @@ export interface Probe {
 
 export interface ProjectedVolumeSource {
   readonly defaultMode?: number | undefined
-  readonly sources?: readonly (VolumeProjection)[] | undefined
+  readonly sources?: readonly (VolumeProjection)[] | null | undefined
 }
 
 export interface QuobyteVolumeSource {
@@ -1243,7 +1243,7 @@ export interface ReplicationController {
 }
 
 export interface ReplicationControllerCondition {
-  readonly lastTransitionTime?: string | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status: string
@@ -1339,7 +1339,7 @@ export interface ScaleIOPersistentVolumeSource {
   readonly gateway: string
   readonly protectionDomain?: string | undefined
   readonly readOnly?: boolean | undefined
-  readonly secretRef: SecretReference
+  readonly secretRef: SecretReference | null
   readonly sslEnabled?: boolean | undefined
   readonly storageMode?: string | undefined
   readonly storagePool?: string | undefined
@@ -1352,7 +1352,7 @@ export interface ScaleIOVolumeSource {
   readonly gateway: string
   readonly protectionDomain?: string | undefined
   readonly readOnly?: boolean | undefined
-  readonly secretRef: LocalObjectReference
+  readonly secretRef: LocalObjectReference | null
   readonly sslEnabled?: boolean | undefined
   readonly storageMode?: string | undefined
   readonly storagePool?: string | undefined
@@ -1580,13 +1580,13 @@ export interface TopologySpreadConstraint {
 }
 
 export interface TypedLocalObjectReference {
-  readonly apiGroup?: string | undefined
+  readonly apiGroup?: string | null | undefined
   readonly kind: string
   readonly name: string
 }
 
 export interface TypedObjectReference {
-  readonly apiGroup?: string | undefined
+  readonly apiGroup?: string | null | undefined
   readonly kind: string
   readonly name: string
   readonly namespace?: string | undefined

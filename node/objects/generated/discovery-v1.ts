@@ -38,7 +38,7 @@ export interface EndpointSlice {
   readonly endpoints: readonly (Endpoint)[]
   readonly kind?: string | undefined
   readonly metadata: ObjectMeta
-  readonly ports?: readonly (EndpointPort)[] | undefined
+  readonly ports?: readonly (EndpointPort)[] | null | undefined
 }
 
 export interface EndpointSliceList {

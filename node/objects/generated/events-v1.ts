@@ -7,10 +7,10 @@ export interface Event {
   readonly action?: string | undefined
   readonly apiVersion?: string | undefined
   readonly deprecatedCount?: number | undefined
-  readonly deprecatedFirstTimestamp?: string | undefined
-  readonly deprecatedLastTimestamp?: string | undefined
+  readonly deprecatedFirstTimestamp?: string | null | undefined
+  readonly deprecatedLastTimestamp?: string | null | undefined
   readonly deprecatedSource?: EventSource | undefined
-  readonly eventTime: string
+  readonly eventTime: string | null
   readonly kind?: string | undefined
   readonly metadata: ObjectMeta
   readonly note?: string | undefined
@@ -32,5 +32,5 @@ export interface EventList {
 
 export interface EventSeries {
   readonly count: number
-  readonly lastObservedTime: string
+  readonly lastObservedTime: string | null
 }

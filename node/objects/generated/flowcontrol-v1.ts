@@ -20,7 +20,7 @@ export interface FlowSchema {
 }
 
 export interface FlowSchemaCondition {
-  readonly lastTransitionTime?: string | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status?: string | undefined
@@ -58,7 +58,7 @@ export interface LimitedPriorityLevelConfiguration {
   readonly borrowingLimitPercent?: number | undefined
   readonly lendablePercent?: number | undefined
   readonly limitResponse?: LimitResponse | undefined
-  readonly nominalConcurrencyShares?: number | undefined
+  readonly nominalConcurrencyShares?: number | null | undefined
 }
 
 export interface NonResourcePolicyRule {
@@ -81,7 +81,7 @@ export interface PriorityLevelConfiguration {
 }
 
 export interface PriorityLevelConfigurationCondition {
-  readonly lastTransitionTime?: string | undefined
+  readonly lastTransitionTime?: string | null | undefined
   readonly message?: string | undefined
   readonly reason?: string | undefined
   readonly status?: string | undefined
@@ -118,7 +118,7 @@ export interface QueuingConfiguration {
 export interface ResourcePolicyRule {
   readonly apiGroups: readonly (string)[]
   readonly clusterScope?: boolean | undefined
-  readonly namespaces?: readonly (string)[] | undefined
+  readonly namespaces?: readonly (string)[] | null | undefined
   readonly resources: readonly (string)[]
   readonly verbs: readonly (string)[]
 }

@@ -44,7 +44,7 @@ export interface APIVersions {
 }
 
 export interface Condition {
-  readonly lastTransitionTime: string
+  readonly lastTransitionTime: string | null
   readonly message: string
   readonly observedGeneration?: number | undefined
   readonly reason: string

@@ -35,7 +35,7 @@ export interface PodDisruptionBudgetStatus {
   readonly conditions?: readonly (Condition)[] | undefined
   readonly currentHealthy: number
   readonly desiredHealthy: number
-  readonly disruptedPods?: { readonly [key: string]: string } | undefined
+  readonly disruptedPods?: { readonly [key: string]: string | null } | undefined
   readonly disruptionsAllowed: number
   readonly expectedPods: number
   readonly observedGeneration?: number | undefined

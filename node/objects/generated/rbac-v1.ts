@@ -11,7 +11,7 @@ export interface ClusterRole {
   readonly apiVersion?: string | undefined
   readonly kind?: string | undefined
   readonly metadata: ObjectMeta
-  readonly rules?: readonly (PolicyRule)[] | undefined
+  readonly rules?: readonly (PolicyRule)[] | null | undefined
 }
 
 export interface ClusterRoleBinding {
@@ -48,7 +48,7 @@ export interface Role {
   readonly apiVersion?: string | undefined
   readonly kind?: string | undefined
   readonly metadata: ObjectMeta
-  readonly rules?: readonly (PolicyRule)[] | undefined
+  readonly rules?: readonly (PolicyRule)[] | null | undefined
 }
 
 export interface RoleBinding {

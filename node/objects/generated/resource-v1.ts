@@ -4,7 +4,7 @@ import type { NodeSelector } from './core-v1.ts'
 import type { Condition, ListMeta, ObjectMeta } from './meta-v1.ts'
 
 export interface AllocatedDeviceStatus {
-  readonly conditions?: readonly (Condition)[] | undefined
+  readonly conditions?: readonly (Condition)[] | null | undefined
   readonly data?: unknown | undefined
   readonly device: string
   readonly driver: string
@@ -24,7 +24,7 @@ export interface CELDeviceSelector {
 }
 
 export interface CapacityRequestPolicy {
-  readonly default?: string | undefined
+  readonly default?: string | null | undefined
   readonly validRange?: CapacityRequestPolicyRange | undefined
   readonly validValues?: readonly (string)[] | undefined
 }
@@ -94,7 +94,7 @@ export interface DeviceCapacity {
 export interface DeviceClaim {
   readonly config?: readonly (DeviceClaimConfiguration)[] | undefined
   readonly constraints?: readonly (DeviceConstraint)[] | undefined
-  readonly requests?: readonly (DeviceRequest)[] | undefined
+  readonly requests?: readonly (DeviceRequest)[] | null | undefined
 }
 
 export interface DeviceClaimConfiguration {

@@ -42,7 +42,7 @@ export interface CSINodeDriver {
   readonly allocatable?: VolumeNodeResources | undefined
   readonly name: string
   readonly nodeID: string
-  readonly topologyKeys?: readonly (string)[] | undefined
+  readonly topologyKeys?: readonly (string)[] | null | undefined
 }
 
 export interface CSINodeList {
@@ -53,7 +53,7 @@ export interface CSINodeList {
 }
 
 export interface CSINodeSpec {
-  readonly drivers: readonly (CSINodeDriver)[]
+  readonly drivers: readonly (CSINodeDriver)[] | null
 }
 
 export interface CSIStorageCapacity {
@@ -149,7 +149,7 @@ export interface VolumeAttributesClassList {
 export interface VolumeError {
   readonly errorCode?: number | undefined
   readonly message?: string | undefined
-  readonly time?: string | undefined
+  readonly time?: string | null | undefined
 }
 
 export interface VolumeNodeResources {

@@ -32,7 +32,7 @@ export function isPodReady(pod: Pod): boolean {
 export function readySinceMs(pod: Pod): number | undefined {
   const condition = podCondition(pod, 'Ready')
   if (condition?.status !== 'True') return undefined
-  return condition.lastTransitionTime === undefined ? 0 : Date.parse(condition.lastTransitionTime)
+  return typeof condition.lastTransitionTime === 'string' ? Date.parse(condition.lastTransitionTime) : 0
 }
 
 /** Ready for at least `minReadySeconds`. */

@@ -7,8 +7,8 @@ interface Ended {
   readonly exitCode?: number | undefined
   readonly reason?: string | undefined
   readonly message?: string | undefined
-  readonly startedAt?: string | undefined
-  readonly finishedAt?: string | undefined
+  readonly startedAt?: string | null | undefined
+  readonly finishedAt?: string | null | undefined
 }
 
 interface Waits {
@@ -47,7 +47,7 @@ export interface PodSeen {
 export interface EventSeen {
   readonly reason?: string | undefined
   readonly message?: string | undefined
-  readonly lastTimestamp?: string | undefined
+  readonly lastTimestamp?: string | null | undefined
   readonly involvedObject?: { readonly fieldPath?: string | undefined } | undefined
 }
 
@@ -125,7 +125,7 @@ const sentence = (...parts: readonly (string | undefined)[]): string => parts.fi
 const times = (count: number): string => `${count} ${count === 1 ? 'time' : 'times'}`
 
 /** NaN for a time that is not known, so that every comparison with it fails. */
-const msOf = (time: string | undefined): number => Date.parse(time ?? '')
+const msOf = (time: string | null | undefined): number => Date.parse(time ?? '')
 
 const lastedMs = ({ startedAt, finishedAt }: Ended): number => msOf(finishedAt) - msOf(startedAt)
 

@@ -58,4 +58,4 @@ export function rootCause(causes: readonly Cause[]): Cause | undefined {
 }
 
 /** Whether something began more than `patienceMs` ago. What has no time has just begun. */
-export const hasLasted = (since: string | undefined, patienceMs: number, nowMs: number): boolean => nowMs - Date.parse(since ?? '') > patienceMs
+export const hasLasted = (since: string | null | undefined, patienceMs: number, nowMs: number): boolean => nowMs - Date.parse(since ?? '') > patienceMs

@@ -20,7 +20,7 @@ export const firstLines = (lines: readonly string[]): readonly string[] =>
 export const labelsText = (labels: { readonly [key: string]: string }): string => Object.entries(labels).map(([key, value]) => `${key}=${value}`).join(', ')
 
 /** ` for 5m`; empty if the beginning is not known. */
-export function forHowLong(since: string | undefined, nowMs: number): string {
+export function forHowLong(since: string | null | undefined, nowMs: number): string {
   const sinceMs = timeMs(since)
   return sinceMs === undefined ? '' : ` for ${shortDuration(Math.max(0, nowMs - sinceMs))}`
 }

@@ -34,7 +34,8 @@ function imageBytes(node: Node, image: string): number {
   if (known !== undefined) return known.get(image) ?? 0
   // Of two with one name the first counts.
   const images = (node.status?.images ?? []).toReversed()
-  sizes.set(node, new Map(images.flatMap(({ names = [], sizeBytes = 0 }) => names.map((name) => [normalized(name), sizeBytes]))))
+  const named = images.flatMap(({ names, sizeBytes = 0 }) => (names ?? []).map((name) => ({ name, sizeBytes })))
+  sizes.set(node, new Map(named.map(({ name, sizeBytes }) => [normalized(name), sizeBytes])))
   return imageBytes(node, image)
 }
 

@@ -69,7 +69,7 @@ describe('e2e / volumes of storage drivers', function () {
     const [first = '', second = ''] = cluster.names
     const startMs = performance.now()
     await cluster.apply(driverManifests(join(cluster.home, 'storage')))
-    await eventually('the drivers to be known', async () => (await cluster.get<{ readonly items: readonly CSINode[] }>('csinodes')).items.filter(({ spec }) => spec.drivers.some(({ name }) => name === driverName)).length === cluster.names.length, 40_000)
+    await eventually('the drivers to be known', async () => (await cluster.get<{ readonly items: readonly CSINode[] }>('csinodes')).items.filter(({ spec }) => spec.drivers?.some(({ name }) => name === driverName) === true).length === cluster.names.length, 40_000)
     report('a storage driver on all machines', startMs)
 
     store.save({ id: 'books', name: 'books', capacityBytes: 8 * 1024 * 1024 })

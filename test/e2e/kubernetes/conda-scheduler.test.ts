@@ -60,7 +60,7 @@ describe('e2e / kubernetes / the real scheduler, and claims of devices', functio
     }))
     const roles = await cluster.get<{ items: readonly ClusterRole[] }>('clusterroles', 'system:kube-scheduler', 'system:volume-scheduler')
     const command = [condaProgram('kube-scheduler'), `--config=${config}`, '--secure-port=0']
-    await startProgram(cluster, { name: second, command, paths: [config], rules: roles.items.flatMap(({ rules = [] }) => rules) })
+    await startProgram(cluster, { name: second, command, paths: [config], rules: roles.items.flatMap(({ rules }) => rules ?? []) })
   }
 
   before(async () => {

@@ -48,7 +48,7 @@ export class ClusterStorage {
     await sidecars.start()
     await eventually('the driver to be known on all machines', async () => {
       const { items }: { readonly items: readonly CSINode[] } = JSON.parse(await kubectl.ok(['get', 'csinodes', '-o', 'json']))
-      return items.filter(({ spec }) => spec.drivers.some(({ name }) => name === driverName)).length === machines
+      return items.filter(({ spec }) => spec.drivers?.some(({ name }) => name === driverName) === true).length === machines
     }, 60_000)
     return new ClusterStorage(store, kubectl, sidecars, transport)
   }

@@ -126,7 +126,7 @@ export class Sidecars {
     const { client, driver, store } = this.#deps
     const { name = '', uid } = metadata
     const handle = this.#volumes.cache.get(spec.source.persistentVolumeName ?? '')?.spec?.csi?.volumeHandle
-    const nodeId = this.#nodes.cache.get(spec.nodeName)?.spec.drivers.find((one) => one.name === driver)?.nodeID
+    const nodeId = this.#nodes.cache.get(spec.nodeName)?.spec.drivers?.find((one) => one.name === driver)?.nodeID
     // Watches have no order among each other: the attachment may be known before its volume.
     if (handle === undefined || nodeId === undefined) return
     const attachments = client.resource(volumeAttachments)
