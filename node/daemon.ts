@@ -11,6 +11,7 @@ import { isFollower, type PeerRole } from '../protocol/base/roles.ts'
 import type { Clock } from './base/clock.ts'
 import { ClusterClock } from './base/cluster-clock.ts'
 import type { ClusterNetwork } from './base/cluster-network.ts'
+import { reportingLogger } from './base/exceptions.ts'
 import type { Startable } from './base/lifecycle.ts'
 import type { Logger } from './base/logger.ts'
 import type { Metrics } from './base/metrics.ts'
@@ -25,6 +26,7 @@ import { Location } from './daemon/location.ts'
 import type { MemberDeps } from './daemon/machine.ts'
 import type { Member } from './daemon/member.ts'
 import { AddressWatch } from './daemon/address-watch.ts'
+import { internalErrors } from './daemon/metrics.ts'
 import { addressesNow, interfaceOf, ownAddress } from './daemon/own-address.ts'
 import { type Settings, settingSpecs, version } from './daemon/settings.ts'
 import { nameSuffix } from './daemon/suffix.ts'
@@ -48,6 +50,7 @@ import { Journal } from './store/journal/journal.ts'
 import { openStore } from './store/level-store.ts'
 import { type Lack, Reserve } from './store/reserve.ts'
 import type { StateStore } from './store/types.ts'
+import { catchUncaught, logExceptions } from './telemetry/exception-log.ts'
 import { createLogger, type LogLevel, logLevels } from './telemetry/logger.ts'
 import { createMetrics } from './telemetry/metrics.ts'
 
@@ -74,21 +77,23 @@ export async function runDaemon(
 ): Promise<number> {
   const options = readOptions(settingSpecs, { flags, environment: withOptionsFile(environment) })
   const level = logLevels.find((known): known is LogLevel => known === options.logLevel) ?? 'info'
-  const ground: Ground = { clock: new ClusterClock(systemClock()), logger: createLogger(level), metrics: createMetrics() }
+  const logger = createLogger(level)
+  const clock = new ClusterClock(systemClock())
+  const ground: Ground = { clock, logger: reportingLogger(logger), metrics: createMetrics() }
+  logExceptions({ clock, logger, counter: ground.metrics.counter(internalErrors) })
   const ended = Promise.withResolvers<number>()
   const daemon = new Daemon(ground, options, peerThread, { end: ended.resolve, fail: ended.reject })
   const releaseShells = keepShells()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => ended.resolve(0))
-  process.on('unhandledRejection', (error) => {
-    ground.logger.error('an error that nobody handled', { error })
-    ended.resolve(70)
-  })
+  const stopCatching = catchUncaught(logger)
   try {
     // A signal ends it also while it still waits for the cluster.
     const stopped = await Promise.race([daemon.start(first), ended.promise])
     if (stopped === undefined) started()
     return await ended.promise
   } finally {
+    // A daemon that fails to start or to stop must end, so that its supervisor starts another.
+    stopCatching()
     // The shells would keep the process, also of a daemon that does not stop as it should.
     await daemon.stop().finally(releaseShells)
   }

@@ -4,6 +4,7 @@
 // queue is the right thing.
 import { BackOff, shortBackOff } from './back-off.ts'
 import type { Clock, Timer } from './clock.ts'
+import { reportIfUnexpected } from './exceptions.ts'
 
 export interface CoalescedRunDeps {
   readonly clock: Clock
@@ -96,6 +97,8 @@ export class CoalescedRun {
       } catch (error) {
         this.#last = { change, failure: { error } }
         this.#deps.failed(error)
+        // After the owner, whose log message names the task better.
+        reportIfUnexpected({ loop: 'background task' }, error)
         if (!this.#stopped) this.#retry = this.#deps.clock.after(this.#backOff.nextMs(error), () => this.changed())
         this.#answer()
         break

@@ -1,6 +1,7 @@
 // Follows one work of the assignment table: while this peer holds it a term runs, and none otherwise. A term belongs to one
 // epoch; when the epoch changes the old term has stopped before the new one starts, so that two of them never act at once.
 // It knows nothing of what a term does.
+import { reportException } from './exceptions.ts'
 import type { Startable } from './lifecycle.ts'
 import type { Logger } from './logger.ts'
 import type { WorksView } from './views.ts'
@@ -51,10 +52,13 @@ export class HeldWork implements Startable {
 
   /** Brings the running term in line with the assignment table, one change after another. */
   #follow(): void {
+    // A term that fails to start reports no progress, so the leader assigns the work anew.
+    const report = (error: unknown): void => reportException({ loop: this.#work }, error)
     this.#change = this.#change.then(async () => {
       if (this.#epoch() === this.#held?.epoch) return
-      await this.#held?.term.stop()
+      const ending = this.#held
       this.#held = undefined
+      await ending?.term.stop().catch(report)
       // Asked again: the table may have moved on while the old term stopped.
       const epoch = this.#epoch()
       if (epoch === undefined) return
@@ -62,6 +66,6 @@ export class HeldWork implements Startable {
       const term = this.#deps.begin(epoch)
       this.#held = { epoch, term }
       term.start()
-    })
+    }).catch(report)
   }
 }

@@ -3,6 +3,7 @@
 // It is the shape of client-go's workqueue, driven by an injected clock. It does not know what a key means.
 import { retryAfterOf, retryWaitMs } from './back-off.ts'
 import { afterPause, type Clock, type Timer } from './clock.ts'
+import { type ExceptionSite, reportIfUnexpected } from './exceptions.ts'
 
 /** From this delay on, half a second more or less does not matter, and keys that are looked at regularly wake the thread together. */
 const longDelayMs = 5_000
@@ -31,6 +32,8 @@ export interface WorkQueueDeps {
   readonly run: (key: string, signal: AbortSignal) => Promise<WorkResult>
   /** Told of each failure, once. */
   readonly failed: (key: string, error: unknown, attempts: number) => void
+  /** What a key stands for, in the report of an unexpected exception. */
+  readonly siteOf?: (key: string) => ExceptionSite
   /** The queue was full and keys were refused: called when it is empty again, to add everything anew. */
   readonly overflowed?: () => void
   /** Such a key does not wait for others, however many run. */
@@ -183,6 +186,7 @@ export class WorkQueue {
   #backOff(key: string, error: unknown): void {
     const attempts = (this.#failures.get(key) ?? 0) + 1
     this.#failures.set(key, attempts)
+    reportIfUnexpected(this.#deps.siteOf?.(key) ?? { loop: 'work queue', item: key }, error)
     this.#deps.failed(key, error, attempts)
     const limits = { firstMs: this.#options.backoffBaseMs, maxMs: this.#options.backoffMostMs }
     const delayMs = retryWaitMs(this.#deps.clock, limits, attempts, error)

@@ -3,11 +3,12 @@
 // It hands out shared objects; `freeze` makes a change of one throw, which tests use.
 import { retryWaitMs } from '../base/back-off.ts'
 import type { Clock } from '../base/clock.ts'
+import { ExceptionRetries, isolated } from '../base/exceptions.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Client, ListOptions, ResourceClient } from './client.ts'
 import { ApiError, isExpired, isNotFound } from './errors.ts'
 import { listPageObjects, relistBackoffBaseMs, relistBackoffMostMs, steadyWatchMs } from './limits.ts'
-import { type Change, type IndexFunction, ObjectCache, versionOf } from './object-cache.ts'
+import { type Change, type IndexFunction, keyOf, ObjectCache, versionOf } from './object-cache.ts'
 import { groupVersion, type ResourceType } from './resource-types.ts'
 import type { SharedObjects } from './shared-objects.ts'
 import type { ApiObject } from './types.ts'
@@ -41,7 +42,7 @@ export class Informer<T extends ApiObject> {
   readonly #client: ResourceClient<T>
   readonly #deps: InformerDeps
   readonly #options: InformerOptions
-  readonly #listeners = new Set<ChangeListener<T>>()
+  readonly #listeners = new Map<ChangeListener<T>, ExceptionRetries>()
   #abort: AbortController | undefined
   #running: Promise<void> = Promise.resolve()
   #synced = false
@@ -74,9 +75,13 @@ export class Informer<T extends ApiObject> {
 
   /** Hears of every change from now on; the answer ends it. What is already known comes as `added` at once. */
   onChange(listener: ChangeListener<T>): () => void {
-    this.#listeners.add(listener)
-    for (const object of this.cache.list()) listener({ kind: 'added', object, previous: undefined })
-    return () => this.#listeners.delete(listener)
+    const retries = this.#listeners.get(listener) ?? new ExceptionRetries(this.#deps.clock)
+    this.#listeners.set(listener, retries)
+    for (const object of this.cache.list()) this.#deliver(listener, { kind: 'added', object, previous: undefined })
+    return () => {
+      retries.cancel()
+      this.#listeners.delete(listener)
+    }
   }
 
   addIndex(name: string, of: IndexFunction<T>): void {
@@ -110,6 +115,7 @@ export class Informer<T extends ApiObject> {
     this.#abort?.abort()
     this.#leave?.()
     await this.#running
+    for (const retries of this.#listeners.values()) retries.cancel()
     this.#abort = undefined
     this.#synced = false
     this.#version = ''
@@ -221,7 +227,22 @@ export class Informer<T extends ApiObject> {
 
   #tell(change: Change<T> | undefined): void {
     if (change === undefined) return
-    for (const listener of this.#listeners) listener(change)
+    for (const listener of this.#listeners.keys()) this.#deliver(listener, change)
+  }
+
+  /** A listener that throws hears of the change again, until a newer one of that object replaces it. */
+  #deliver(listener: ChangeListener<T>, change: Change<T>, isRetry = false): void {
+    const { object } = change
+    const run = (): void => isolated({ loop: 'watch handler', object }, () => listener(change), undefined)
+    // A deletion is retried once: nothing would ever replace it.
+    if (isRetry && change.kind === 'deleted') {
+      this.#listeners.get(listener)?.forget(keyOf(object))
+      return run()
+    }
+    // The former state may be the cause, so the retry comes without it.
+    const again = (): void =>
+      this.#deliver(listener, change.kind === 'updated' ? { kind: 'added', object, previous: undefined } : change, true)
+    this.#listeners.get(listener)?.attempt(keyOf(object), run, again)
   }
 
   async #pause(signal: AbortSignal, error?: unknown): Promise<void> {

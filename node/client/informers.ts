@@ -6,7 +6,10 @@ import { groupVersion, type ResourceType } from './resource-types.ts'
 import type { ApiObject } from './types.ts'
 
 /** What all informers are, whatever their kind. */
-type Running = Pick<Informer<ApiObject>, 'start' | 'whenSynced' | 'stop'>
+type Running = Pick<Informer<ApiObject>, 'start' | 'whenSynced' | 'stop'> & {
+  readonly type: { readonly kind: string }
+  readonly cache: { get(key: string): ApiObject | undefined }
+}
 
 /** The shared informers; see the head of this file. */
 export class Informers {
@@ -35,6 +38,12 @@ export class Informers {
   /** An informer of some objects that is not shared, for as long as its caller needs them: the caller starts and stops it. */
   apart<T extends ApiObject>(type: ResourceType<T>, narrow: NonNullable<InformerOptions['narrow']>): Informer<T> {
     return new InformerOfKind<T>(this.deps, type, { ...this.options, narrow })
+  }
+
+  /** An object that some informer holds, by its key and the name of its kind in lower case. */
+  find(kind: string, key: string): ApiObject | undefined {
+    const ofKind = [...this.#informers.values()].filter(({ type }) => type.kind.toLowerCase() === kind)
+    return ofKind.flatMap(({ cache }) => cache.get(key) ?? [])[0]
   }
 
   start(): void {

@@ -1,6 +1,7 @@
 // The objects that an informer knows, by key, with indexes. It is also told what its owner has just written, so that a
 // control loop reads its own writes before the watch repeats them. Versions decide: an older one never replaces a newer one.
 // Objects in it are shared by all readers and must not be changed.
+import { isolated } from '../base/exceptions.ts'
 import type { ApiObject } from './types.ts'
 
 /** `namespace/name`, or `name` for what lives in no namespace. */
@@ -55,9 +56,10 @@ export class ObjectCache<T extends ApiObject> {
     return [...this.#objects.keys()]
   }
 
-  /** Adds an index; the same name twice keeps the first. */
-  addIndex(name: string, of: IndexFunction<T>): void {
+  /** Adds an index; the same name twice keeps the first. An object on which it throws is not filed. */
+  addIndex(name: string, valuesOf: IndexFunction<T>): void {
     if (this.#indexes.has(name)) return
+    const of: IndexFunction<T> = (object) => isolated({ loop: 'index', object }, () => valuesOf(object), [])
     const index = { of, keys: new Map<string, Set<string>>() }
     this.#indexes.set(name, index)
     for (const [key, object] of this.#objects) insert(index.keys, of(object), key)

@@ -3,6 +3,7 @@
 // It decides nothing about objects.
 import type { Random } from '../../protocol/base/random.ts'
 import { type Clock, every, type Timer } from '../base/clock.ts'
+import { isolated } from '../base/exceptions.ts'
 import { HeldWork } from '../base/held-work.ts'
 import type { Term } from '../base/held-work.ts'
 import type { Startable } from '../base/lifecycle.ts'
@@ -113,7 +114,7 @@ class ControllersTerm implements Term {
     for (const controller of this.#controllers) {
       const queue = this.#queueOf(controller)
       this.#queues.set(controller, queue)
-      this.#ends.set(controller, controller.watch(queue))
+      this.#watchAgain(controller, queue)
     }
     const beat = (): void => {
       this.#reportProgress()
@@ -134,6 +135,8 @@ class ControllersTerm implements Term {
         // Losing a race is daily business; only what repeats is worth a line.
         if (attempts > 1 || !isConflict(error)) this.#logger.debug('a reconcile failed', { controller: name, key, attempts, error })
       },
+      // Most controllers are named after the kind that they reconcile.
+      siteOf: (item) => ({ loop: `${name} controller`, item, object: this.#informers.find(name, item) }),
       overflowed: () => this.#watchAgain(controller, queue),
       recorder: {
         depth: (keys) => metrics.gauge(queueDepth).set({ name }, keys),
@@ -148,7 +151,14 @@ class ControllersTerm implements Term {
   /** Watching again adds everything that exists. */
   #watchAgain(controller: Controller, queue: WorkQueue): void {
     this.#ends.get(controller)?.()
-    this.#ends.set(controller, controller.watch(queue))
+    const site = { loop: `${controller.name} controller` }
+    const end = isolated<(() => void) | undefined>(site, () => controller.watch(queue), undefined)
+    this.#ends.set(controller, end ?? this.#watchLater(controller, queue))
+  }
+
+  #watchLater(controller: Controller, queue: WorkQueue): () => void {
+    const timer = this.#deps.clock.after(backoffMostMs, () => this.#watchAgain(controller, queue))
+    return () => timer.cancel()
   }
 
   /** What waits for a time of day has set its timer by the time as it was then. */

@@ -23,6 +23,7 @@ import type { ClusterAccess } from './cluster-access.ts'
 import { type ControlRoutes } from './control/control-server.ts'
 import { fieldOf } from '../base/control.ts'
 import { dashboardToken } from './control/dashboard-access.ts'
+import { exceptionFindings } from './control/exception-findings.ts'
 import { alreadyMember, otherPeerFailed, peerHoldsVolumes, peerLives, removesItself } from './errors.ts'
 import { stateOf } from './control/fresh-routes.ts'
 import { forgetNode } from './leaving.ts'
@@ -74,11 +75,13 @@ export interface MemberParts {
 export function memberRoutes(parts: MemberParts): ControlRoutes {
   const { store, peer, clock, name, access } = parts
   const refuse = (): Promise<never> => Promise.reject(alreadyMember.make({ name }))
-  const ofState = (): DoctorReport['findings'] => [
+  const ofState = async (asker?: string): Promise<DoctorReport['findings']> => [
+    ...await exceptionFindings(parts.client, clock.wallMs(), asker),
     ...pressureFindings(access.nodes()),
     ...rebootFindings(readReboots(store), peer.peers(), clock.wallMs()),
   ]
-  const examine: ExamineNetwork = async (isExamined) => [...ofState(), ...await parts.examineNetwork?.(isExamined) ?? []]
+  const examine: ExamineNetwork = async (isExamined) =>
+    [...await ofState(name), ...await parts.examineNetwork?.(isExamined) ?? []]
   const complete = async (report: DoctorReport): Promise<DoctorReport> =>
     withAvailability(await withVolumes(report, parts), parts)
   return {
@@ -107,7 +110,7 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
     },
     ...survivorRoutes(peer, clock, examine, parts.location, complete),
     // What `shoal doctor` on a follower does not see itself.
-    'GET /findings': () => complete({ findings: ofState(), views: [] }),
+    'GET /findings': async () => complete({ findings: await ofState(), views: [] }),
     ...volumeRoutes(parts),
     ...volumeContentRoutes(parts),
     ...replacingRoutes(parts),

@@ -10,6 +10,7 @@ import type { Logger } from '../base/logger.ts'
 import type { Metrics } from '../base/metrics.ts'
 import { type Client, createClient } from '../client/client.ts'
 import { createEventRecorder } from '../client/event-recorder.ts'
+import { exceptionEvents } from '../client/exception-events.ts'
 import type { Informers } from '../client/informers.ts'
 import { LocalInformers } from '../client/local/local-informers.ts'
 import { nodes as nodeType, persistentVolumes, services as serviceType } from '../client/resource-types.ts'
@@ -114,6 +115,7 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
   const { informers, access } = api
   const { pods: clusterCidr, services, nodePorts } = location.network
   const [nodeCache, serviceCache] = [informers.of(nodeType).cache, informers.of(serviceType).cache]
+  await run(exceptionEvents({ client: api.events, clock, random, metrics, logger }, name, nodeCache))
   keepDirect(() => clusterNetworks(location.network, nodeCache.list(), serviceCache.list()))
   const dnsAddress = dnsAddressOf(services)
   const networkLogger = logger.child('network')

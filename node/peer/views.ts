@@ -5,6 +5,7 @@ import type { PeerRecord } from '../../protocol/engine/types.ts'
 import type { Assignment, WorkReport } from '../../protocol/message/ownership.ts'
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { Clock } from '../base/clock.ts'
+import { isolated } from '../base/exceptions.ts'
 import type { LeaseView, MembershipView, MemberView, WorksView } from '../base/views.ts'
 
 /** A set of listeners that can be left again. */
@@ -17,7 +18,7 @@ export class Listeners {
   }
 
   call(): void {
-    for (const listener of [...this.#all]) listener()
+    for (const listener of [...this.#all]) isolated({ loop: 'membership handler' }, listener, undefined)
   }
 }
 

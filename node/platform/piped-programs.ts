@@ -30,7 +30,7 @@ function start(file: string, args: readonly string[], judge: Judge): Running {
     child.on('close', (status) => {
       const reason = judge(status, said)
       if (reason === undefined) resolve()
-      else reject(new TypeError(`${file}: ${reason}`))
+      else reject(new Error(`${file}: ${reason}`))
     })
   })
   // Who reads or writes hears of a failure, whether or not it waits for the end.

@@ -1,10 +1,11 @@
 // One decision: filter the nodes until enough are left, score those, choose. Pure but for the chance that samples and breaks ties.
 // When no node is left it says why, in the words of the reference scheduler, because people and tools read them.
 import type { Random } from '../../protocol/base/random.ts'
+import { type ExceptionSite, reportException, withoutFailing } from '../base/exceptions.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { comparedNodesMost } from './limits.ts'
 import { shuffled } from './sample.ts'
-import type { ClusterState, NodeState, Plugin, Rejection, Surroundings, Verdict } from './types.ts'
+import type { ClusterState, Look, NodeState, Plugin, Rejection, Surroundings, Verdict } from './types.ts'
 
 export type Decision =
   | { readonly kind: 'node'; readonly name: string }
@@ -79,9 +80,26 @@ function shortlisted(
 export const prepare = (pod: Pod, surroundings: Surroundings, plugins: readonly Plugin[]): readonly Prepared[] =>
   plugins.map((plugin) => ({ plugin, verdict: plugin.prepare(pod, surroundings) }))
 
+const faulty: Rejection = { reasons: ['node(s) caused an internal error in the scheduler'], preemptionHelps: false }
+const siteOf = ({ node }: NodeState): ExceptionSite => ({ loop: 'scheduler', object: node })
+
+/** A plugin's answers. A node on which it throws gets `fallback`, and the others are judged without that node. */
+function isolatedLook<T>(look: Look<T>, nodes: readonly NodeState[], fallback: T): (node: NodeState) => T {
+  const { result: answer, failed } = withoutFailing(nodes, look, siteOf)
+  return (node) => {
+    try {
+      return failed.has(node) ? fallback : answer(node)
+    } catch (error) {
+      reportException(siteOf(node), error)
+      return fallback
+    }
+  }
+}
+
 /** Why the Pod cannot go to a node, while the nodes are these: the first plugin that rejects it words the reason. */
 export function rejections(prepared: readonly Prepared[], nodes: readonly NodeState[]): (node: NodeState) => Rejection | undefined {
-  const filters = prepared.flatMap(({ verdict }) => verdict.filter?.(nodes) ?? [])
+  const filters = prepared.flatMap(({ verdict }) =>
+    (verdict.filter === undefined ? [] : isolatedLook(verdict.filter, nodes, faulty)))
   return (node) => {
     for (const filter of filters) {
       const rejection = filter(node)
@@ -95,8 +113,11 @@ export function rejections(prepared: readonly Prepared[], nodes: readonly NodeSt
 function totalsOf(feasible: readonly NodeState[], prepared: readonly Prepared[], nodes: readonly NodeState[], isSample: boolean): readonly number[] {
   const totals = feasible.map(() => 0)
   for (const { plugin, verdict } of prepared) {
-    const score = verdict.score?.(nodes, isSample ? feasible : undefined)
-    if (score === undefined) continue
+    const { score: scoring } = verdict
+    if (scoring === undefined) continue
+    const sampleOf = (some: readonly NodeState[]): readonly NodeState[] =>
+      (some === nodes ? feasible : feasible.filter((node) => some.includes(node)))
+    const score = isolatedLook((some) => scoring(some, isSample ? sampleOf(some) : undefined), nodes, 0)
     scaled(feasible.map((node) => score(node)), verdict.scale ?? 'plain').forEach((points, number) => {
       totals[number] = (totals[number] ?? 0) + points * plugin.weight
     })

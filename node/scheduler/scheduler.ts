@@ -3,6 +3,7 @@
 // It never moves a Pod that has a node; projects/returner.ts has displaced ones replaced.
 import type { Random } from '../../protocol/base/random.ts'
 import { type Clock, every, timestamp, type Timer } from '../base/clock.ts'
+import { reportException } from '../base/exceptions.ts'
 import { HeldWork } from '../base/held-work.ts'
 import type { Term } from '../base/held-work.ts'
 import type { Startable } from '../base/lifecycle.ts'
@@ -230,7 +231,13 @@ class Scheduler implements Term {
     for (let taken = 0; taken < podsPerTurn && this.#mayBind() && clock.bootMs() < endMs; taken++) {
       const next = this.#queue.next()
       if (next === undefined) return
-      this.#schedule(next)
+      try {
+        this.#schedule(next)
+      } catch (error) {
+        this.#queue.failed(next.key, next.pod, 'error')
+        reportException({ loop: 'scheduler', object: next.pod }, error)
+        this.#snapshot.forget(next.pod)
+      }
     }
     if (this.#queue.active > 0 && this.#mayBind()) this.#wake()
   }

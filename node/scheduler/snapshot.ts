@@ -1,6 +1,7 @@
 // The scheduler's picture of the cluster: nodes with the Pods on them, kept up to date change by change. A Pod whose binding
 // is on its way counts on its node already (assumed), so that the next decision sees it.
 // It holds no rules; plugins read it.
+import { isolated } from '../base/exceptions.ts'
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
 import { hostPorts } from '../objects/pods/host-ports.ts'
 import { isPodTerminal, priorityOf } from '../objects/pods/lifecycle.ts'
@@ -45,8 +46,9 @@ class Tally {
   }
 
   state(): NodeState | undefined {
-    if (this.node === undefined) return undefined
-    this.#state ??= this.#stateOf(this.node)
+    const { node } = this
+    if (node === undefined) return undefined
+    this.#state ??= isolated({ loop: 'scheduler', object: node }, () => this.#stateOf(node), undefined)
     return this.#state
   }
 

@@ -2,15 +2,20 @@
 // when it is first asked, and from then on follows every change as it is applied.
 import type { KeySpace } from '../../protocol/state/key-space.ts'
 import type { Row, RowEvent } from '../../protocol/state/rows.ts'
+import { isolated } from '../base/exceptions.ts'
 import { keyOf } from './history.ts'
 import type { Narrowing, RowIndex } from './types.ts'
 
 type KeysByValue = Map<string, Set<string>>
 
+/** Index functions read objects while an entry is applied: one that throws would end every peer at the same entry. */
+const valuesOf = (index: RowIndex, row: Row): readonly string[] =>
+  isolated({ loop: 'index', item: row.key }, () => index.valuesOf(row), [])
+
 /** The values that the row had before an event, or has after it; each once. */
 export function valuesAround(index: RowIndex, event: RowEvent): readonly string[] {
-  const before = event.previous === undefined ? [] : index.valuesOf(event.previous)
-  const after = event.kind === 'put' ? index.valuesOf(event.value) : []
+  const before = event.previous === undefined ? [] : valuesOf(index, event.previous)
+  const after = event.kind === 'put' ? valuesOf(index, event.value) : []
   const all = [...before, ...after]
   return all.filter((value, at) => all.indexOf(value) === at)
 }
@@ -63,11 +68,11 @@ export class RowIndexes {
 }
 
 function add(byValue: KeysByValue, index: RowIndex, row: Row): void {
-  for (const value of index.valuesOf(row)) byValue.set(value, (byValue.get(value) ?? new Set<string>()).add(row.key))
+  for (const value of valuesOf(index, row)) byValue.set(value, (byValue.get(value) ?? new Set<string>()).add(row.key))
 }
 
 function remove(byValue: KeysByValue, index: RowIndex, row: Row): void {
-  for (const value of index.valuesOf(row)) {
+  for (const value of valuesOf(index, row)) {
     const keys = byValue.get(value)
     keys?.delete(row.key)
     if (keys?.size === 0) byValue.delete(value)

@@ -14,6 +14,7 @@ import { openTunnel } from '../../node/cli/machines/tunnel.ts'
 import type { Pod } from '../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../node/objects/pods/lifecycle.ts'
 import { freshHome, rootless, run, shoal } from '../support/cluster.ts'
+import { crashesOf, failOnCrashes } from '../support/crashes.ts'
 import { kubeconfigAccess } from './kubeconfig-access.ts'
 
 const apiPort = 6443
@@ -115,8 +116,10 @@ export class BenchCluster {
     for (const door of this.#doors.splice(0)) door.close()
     await this.local.close()
     if (!this.#own || !existsSync(this.home)) return
+    const crashes = crashesOf(this.local)
     const { status, stderr } = await shoal(this.home, 'down', '--purge')
     if (status !== 0) throw new Error(`shoal down ended with ${status}: ${stderr}`)
+    failOnCrashes(crashes)
   }
 }
 

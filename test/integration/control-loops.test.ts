@@ -1,6 +1,7 @@
 // All controllers and the scheduler on the real API in process, with its defaults, validation and versions: what the fake
 // API cannot tell. Kubelets are played by a loop that makes bound Pods ready and ends deleted ones.
 import assert from 'node:assert/strict'
+import { reportingLogger } from '../../node/base/exceptions.ts'
 import { silentLogger } from '../../node/base/logger.ts'
 import type { Startable } from '../../node/base/lifecycle.ts'
 import { timestamp } from '../../node/base/clock.ts'
@@ -57,7 +58,7 @@ describe('integration / control loops on the real API', function () {
   const startParts = async (): Promise<void> => {
     const works = new HandWorks()
     const shared = {
-      transport: () => fixture.transport(), clock: systemClock(), logger: silentLogger, metrics: noMetrics, random: seededRandom(1), membership, takeover: new HandTakeover(), works, freeze: true,
+      transport: () => fixture.transport(), clock: systemClock(), logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1), membership, takeover: new HandTakeover(), works, freeze: true,
     }
     parts = [createControllers({ ...shared, rootCa: 'PEM', agreedTimeMs: () => Date.now() }), createScheduler(shared)]
     for (const part of parts) await part.start()

@@ -14,6 +14,7 @@ import type { ApiServer } from '../../node/apiserver/api-server.ts'
 import { bootstrapCluster } from '../../node/apiserver/bootstrap.ts'
 import type { KubeletConnections, KubeletEndpoint } from '../../node/apiserver/kubelets/kubelet-connection.ts'
 import type { Ids } from '../../node/apiserver/rest.ts'
+import { reportingLogger } from '../../node/base/exceptions.ts'
 import { silentLogger } from '../../node/base/logger.ts'
 import type { Logger } from '../../node/base/logger.ts'
 import type { Transport } from '../../node/client/types.ts'
@@ -95,7 +96,7 @@ export class ApiFixture {
     this.kubectl = new Kubectl(join(this.directory, 'config'), this.directory)
   }
 
-  static async start(kubelets: KubeletConnections = { endpoint: () => undefined }, logger: Logger = silentLogger, views: { readonly [path: string]: () => JsonObject } = {}, ranges?: ObjectRanges, name = 'test'): Promise<ApiFixture> {
+  static async start(kubelets: KubeletConnections = { endpoint: () => undefined }, logger: Logger = reportingLogger(silentLogger), views: { readonly [path: string]: () => JsonObject } = {}, ranges?: ObjectRanges, name = 'test'): Promise<ApiFixture> {
     const nowMs = Date.now()
     const authority = await createAuthority('test', nowMs)
     const admin = await issueAdministrator(authority, administrator.name, nowMs)

@@ -12,6 +12,7 @@ import { LocalCluster } from '../../node/cli/local-cluster.ts'
 import { yardPid } from '../../node/cli/machines/yard-process.ts'
 import { isPodReady } from '../../node/objects/pods/lifecycle.ts'
 import { childrenOf, hasEnded } from '../../node/platform/process-table.ts'
+import { crashesOf, failOnCrashes } from './crashes.ts'
 import { eventually } from './eventually.ts'
 import { Kubectl, kubectlPath } from './kubectl.ts'
 
@@ -85,6 +86,7 @@ export class TestCluster {
   readonly local: LocalCluster
   readonly kubectl: Kubectl
   readonly kubeconfig: string
+  readonly #provoked: RegExp[] = []
   #closed = false
 
   private constructor(home: string) {
@@ -348,21 +350,23 @@ export class TestCluster {
     return readFileSync(join(this.local.machine(name).log, 'daemon.log'), 'utf8')
   }
 
-  /** What Node printed for each exception that ended a daemon. Its supervisor starts another, so a test may not notice. */
+  /** Each crash and each unexpected exception of a daemon, but those that the test expects. */
   crashes(): readonly string[] {
-    const started = this.names.filter((name) => existsSync(join(this.local.machine(name).log, 'daemon.log')))
-    return started.flatMap((name) => {
-      const reports = this.log(name).match(/(?:^[^{\n].*\n|^\n){1,40}Node\.js v[\d.]+$/gm) ?? []
-      return reports.map((text) => `the daemon of ${name} crashed:\n${text}`)
-    })
+    return crashesOf(this.local).filter((text) => !this.#provoked.some((pattern) => pattern.test(text)))
   }
 
-  /** Ends everything and removes the data. */
+  /** For a test that provokes crashes or exceptions: those that match do not fail it. */
+  expectCrashes(pattern: RegExp): void {
+    this.#provoked.push(pattern)
+  }
+
+  /** Ends everything and removes the data. Then throws if a daemon had crashed or met an unexpected exception. */
   async purge(): Promise<void> {
     this.#closed = true
-    for (const crash of this.crashes()) process.stdout.write(`${crash}\n`)
+    const crashes = this.crashes()
     await this.local.close()
     const { status, stderr } = await this.shoal('down', '--purge')
     if (status !== 0) throw new Error(`shoal down ended with ${status}: ${stderr}`)
+    failOnCrashes(crashes)
   }
 }

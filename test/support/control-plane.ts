@@ -1,5 +1,6 @@
 // All controllers and the scheduler on a fake API, with membership and works that a test moves by hand, and a kubelet of
 // three lines: for tests of whole control loops in virtual time.
+import { reportingLogger } from '../../node/base/exceptions.ts'
 import type { Startable } from '../../node/base/lifecycle.ts'
 import { silentLogger } from '../../node/base/logger.ts'
 import { noMetrics } from '../../node/base/metrics.ts'
@@ -127,7 +128,7 @@ export class ControlPlane {
   async start(): Promise<void> {
     const { authority } = this
     const shared = {
-      transport: () => this.api, clock: this.clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
+      transport: () => this.api, clock: this.clock, logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1),
       membership: this.membership, takeover: this.takeover, works: this.works, refuses: (address: string) => this.signOfLife.then(() => this.refusing.has(address)), freeze: true,
     }
     this.#parts = [createControllers({ ...shared, featureLevel: () => this.featureLevel, get rootCa() { return authority.certificate }, agreedTimeMs: () => this.clock.wallMs() - this.clockAheadMs }), createScheduler(shared)]

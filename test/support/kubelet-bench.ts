@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { reportingLogger } from '../../node/base/exceptions.ts'
 import { silentLogger } from '../../node/base/logger.ts'
 import { noMetrics } from '../../node/base/metrics.ts'
 import { createKubelet } from '../../node/kubelet/kubelet.ts'
@@ -53,7 +54,7 @@ export class KubeletBench {
     this.reporter = this.#newReporter()
     return createKubelet({
       localReporter: this.reporter,
-      lease: this.lease, takeover: this.takeover, transport: this.api, volumeTransport: this.api, runtime: this.runtime, clock: this.clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
+      lease: this.lease, takeover: this.takeover, transport: this.api, volumeTransport: this.api, runtime: this.runtime, clock: this.clock, logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1),
       endpointsWithdrawn: (addresses) => {
         this.withdrawn.push(...addresses)
         this.runtime.calls.push('withdrawn')

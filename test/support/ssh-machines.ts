@@ -13,6 +13,7 @@ import { failureCode } from '../../node/platform/failures.ts'
 import { quoted } from '../../node/platform/standing-shells.ts'
 import { type CommandResult, run } from './cluster.ts'
 import { testImage } from './containerd.ts'
+import { crashesIn, failOnCrashes } from './crashes.ts'
 import { eventually } from './eventually.ts'
 import { kubectlPath } from './kubectl.ts'
 import { Shell } from './start-page.ts'
@@ -109,6 +110,12 @@ export class SshMachine {
     const { status, stdout, stderr } = await run('nsenter', this.entering(script), environment)
     equal(status, 0, `${script}: ${stdout}${stderr}`)
     return stdout.trim()
+  }
+
+  /** Empty if the machine has ended, or never had a daemon. */
+  async daemonLog(): Promise<string> {
+    if (this.#process.exitCode !== null || this.#process.signalCode !== null) return ''
+    return (await run('nsenter', this.entering('cat /var/log/daemon.log'), environment)).stdout
   }
 
   async end(): Promise<void> {
@@ -208,9 +215,11 @@ export class SshMachines {
   }
 
   async end(): Promise<void> {
+    const logs = await Promise.all(this.#all.map((machine) => machine.daemonLog()))
     await Promise.all(this.#all.map((machine) => machine.end()))
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 10 })
     await eventually('the end of all Pods', () => removeCgroup(this.#cgroup))
+    failOnCrashes(logs.flatMap(crashesIn))
   }
 
   get #laptop(): SshMachine {

@@ -10,6 +10,7 @@ import { keysNotLost } from '../errors.ts'
 import type { Location } from '../location.ts'
 import { type ControlRoutes } from './control-server.ts'
 import { fieldOf } from '../../base/control.ts'
+import { ownExceptionFindings } from './exception-findings.ts'
 
 /** What is wrong beside the peers' own ways, on the ways to the Nodes that are examined; a witness has no Pods. */
 export type ExamineNetwork = (isExamined: (node: string) => boolean) => Promise<DoctorReport['findings']>
@@ -27,7 +28,8 @@ export function doctorRoutes({ survivors, agreed }: Pick<Peer, 'survivors' | 'ag
       const names = new Set(survivors.examined().asked.map(({ name }) => name))
       const [{ findings, ...seen }, more, below] = await Promise.all([survivors.examine(), network((node) => names.has(node)), location?.examine()])
       const disks = agreed.disks.troubles().map((text) => ({ level: 'broken', text }) as const)
-      const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more], ...seen }
+      const exceptions = ownExceptionFindings()
+      const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more, ...exceptions], ...seen }
       const report = await complete?.(own) ?? own
       return { ...report, findings: report.findings.toSorted((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')) }
     },

@@ -3,6 +3,7 @@
 // restart of the daemon, could not find again in the runtime.
 import { retryWaitMs } from '../../base/back-off.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
+import { reportIfUnexpected } from '../../base/exceptions.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Metrics } from '../../base/metrics.ts'
 import type { Client } from '../../client/client.ts'
@@ -268,6 +269,7 @@ export class PodWorker implements StoppablePod {
         this.#failures = 0
       } catch (error) {
         this.#failures++
+        reportIfUnexpected({ loop: 'kubelet', object: this.#pod }, error)
         this.#deps.logger.warn('a pass over a Pod failed and will be tried again', { pod: this.#pod.metadata.name, namespace: this.#pod.metadata.namespace, error })
         const limits = { firstMs: syncBackOffFirstMs, maxMs: syncBackOffMostMs }
         this.#wakeIn(retryWaitMs(this.#deps.clock, limits, this.#failures, error))

@@ -5,6 +5,7 @@
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
 import { messageOf } from '../../base/errors.ts'
+import { ExceptionRetries } from '../../base/exceptions.ts'
 import { Gathering } from '../../base/gathering.ts'
 import type { Logger } from '../../base/logger.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
@@ -50,6 +51,7 @@ export class PolicyEnforcer {
   readonly #gathering: Gathering
   readonly #namespaces: Informer<Namespace>
   readonly #loading: CoalescedRun
+  readonly #retries: ExceptionRetries
   readonly #refusals: Refusals
   /** Goes off when a refused policy is to be tried again. */
   #retry: Timer | undefined
@@ -76,6 +78,7 @@ export class PolicyEnforcer {
     this.#gathering = new Gathering(deps.clock, manyNamed, () => this.#podsChanged())
     this.#refusals = new Refusals(deps.clock)
     const failed = (error: unknown): void => deps.logger.error('the rules of network policies could not be loaded', { error })
+    this.#retries = new ExceptionRetries(deps.clock)
     this.#loading = new CoalescedRun({ clock: deps.clock, run: () => this.#load(), failed }, retryDelayMs)
   }
 
@@ -107,6 +110,7 @@ export class PolicyEnforcer {
     this.#gathering.cancel()
     await this.#namedPods.stop()
     await this.#loading.stop()
+    this.#retries.cancel()
     this.#retry?.cancel()
   }
 
@@ -180,7 +184,8 @@ export class PolicyEnforcer {
     const startMs = clock.bootMs()
     const policies = this.#policies.cache.list()
     const allowing = this.#refusals.due(policies)
-    const isolated = this.#isolations(new Set(allowing))
+    const again = (): void => this.#loading.changed()
+    const isolated = this.#retries.attempt('rules', () => this.#isolations(new Set(allowing)), again)
     const mac = isolated.length === 0 ? '' : await bridgeMac()
     const rules = this.#rulesOf(isolated, mac)
     if (rules !== this.#rules) {

@@ -1,6 +1,7 @@
 // What network policies mean for the Pods of one peer: which of them are isolated, in which direction, and what is let through all the
 // same. Pure. Policies add up; a Pod that none selects takes and sends anything. Each peer looks at both directions of its own Pods only.
 // Source: Kubernetes documentation, "Network Policies"; API reference, NetworkPolicy v1.
+import { isolated, type NamedObject } from '../../base/exceptions.ts'
 import { plainAddress, plainNetwork } from '../../objects/address-ranges.ts'
 import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../objects/generated/networking-v1.ts'
@@ -47,8 +48,14 @@ interface Placed {
   readonly addresses: readonly string[]
 }
 
-/** Whether a policy speaks of the Pod. */
-export const isSelected = ({ metadata, spec }: NetworkPolicy, pod: Pod): boolean => metadata.namespace === pod.metadata.namespace && selects(spec?.podSelector, pod.metadata.labels)
+/** Confines an exception to one policy. Each `fallback` is the one that lets less through. */
+export const failingClosed = <T>(object: NamedObject, run: () => T, fallback: T): T =>
+  isolated({ loop: 'network policies', object }, run, fallback)
+
+/** Whether a policy speaks of the Pod; `inDoubt` if its selector throws. */
+export const isSelected = (policy: NetworkPolicy, { metadata }: Pod, inDoubt = true): boolean =>
+  policy.metadata.namespace === metadata.namespace
+  && failingClosed(policy, () => selects(policy.spec?.podSelector, metadata.labels), inDoubt)
 
 /** The policy without anything that it allows: it isolates the same Pods. */
 export const withoutAllowances = (policy: NetworkPolicy): NetworkPolicy => (policy.spec === undefined ? policy : { ...policy, spec: { ...policy.spec, ingress: [], egress: [] } })
@@ -62,7 +69,10 @@ export function isolations(input: PolicyInput): readonly Isolation[] {
     const selecting = (byNamespace.get(one.pod.metadata.namespace) ?? []).filter((policy) => isSelected(policy, one.pod))
     return (['in', 'out'] as const).flatMap((direction) => {
       const holding = selecting.filter((policy) => policy.spec?.policyTypes?.includes(direction === 'in' ? 'Ingress' : 'Egress') === true)
-      return holding.length === 0 ? [] : [{ direction, addresses: one.addresses, allowed: holding.flatMap((policy) => allowances(policy, direction, one, choices)) }]
+      const allowed = holding
+        .filter((policy) => isSelected(policy, one.pod, false))
+        .flatMap((policy) => failingClosed(policy, () => allowances(policy, direction, one, choices), []))
+      return holding.length === 0 ? [] : [{ direction, addresses: one.addresses, allowed }]
     })
   })
 }

@@ -7,14 +7,16 @@ import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { formatLabelSelector, parseLabelSelector, selectorOf } from '../../objects/selector.ts'
 import { namespacesWatchedApart } from '../limits.ts'
 import type { Narrowing } from '../selection.ts'
-import { isSelected } from './model.ts'
+import { failingClosed, isSelected } from './model.ts'
 
 /** Watches that take in every Pod which `isolations` may choose for the `own` Pods. */
 export function namedPods(policies: readonly NetworkPolicy[], own: readonly Pod[], namespaces: readonly Namespace[]): readonly Narrowing[] {
   const running = own.filter((pod) => pod.spec?.hostNetwork !== true && !isPodTerminal(pod))
   const byNamespace = Map.groupBy(running, ({ metadata }) => metadata.namespace)
   const holding = policies.filter((policy) => byNamespace.get(policy.metadata.namespace)?.some((pod) => isSelected(policy, pod)) === true)
-  return holding.flatMap((policy) => peersOf(policy).flatMap((peer) => narrowingsOf(peer, policy.metadata.namespace, namespaces)))
+  const namedBy = (policy: NetworkPolicy): readonly Narrowing[] =>
+    peersOf(policy).flatMap((peer) => narrowingsOf(peer, policy.metadata.namespace, namespaces))
+  return holding.flatMap((policy) => failingClosed(policy, () => namedBy(policy), []))
 }
 
 function peersOf({ spec }: NetworkPolicy): readonly NetworkPolicyPeer[] {

@@ -1,6 +1,7 @@
 // What the proxy should do, computed from Services, EndpointSlices and soft membership: a list of frontends, each with its
 // backends. Pure. Suspected peers' endpoints are subtracted; where that would leave nothing, nothing is (fail open). A peer
 // that suspects more than half of the others may be the odd one: it trusts its suspicion only as far as its own endpoints go.
+import { isolated } from '../../base/exceptions.ts'
 import type { Service, ServicePort } from '../../objects/generated/core-v1.ts'
 import type { Endpoint, EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import type { MemberView } from '../../base/views.ts'
@@ -287,6 +288,8 @@ export class ProxyModel implements Iterable<Rule> {
   /** In the order in which the Services came. */
   readonly #known = new Map<string, { readonly service: Service; readonly rules: readonly Rule[] }>()
   #hostPorts: readonly Rule[] = []
+  /** Services whose rules could not be made; each update tries them again. */
+  readonly #failed = new Set<string>()
   #before: ProxyInput | undefined
 
   /**
@@ -298,9 +301,10 @@ export class ProxyModel implements Iterable<Rule> {
     const due = this.#untouchedButDue(input)
     for (const { key, service } of touched) due.set(key, service)
     this.#before = input
+    this.#failed.clear()
     const changes = [...due].map(([owner, service]): OwnerChange => {
       const gone = this.#known.get(owner)?.rules ?? []
-      const come = service === undefined ? [] : serviceRules(service, input, out)
+      const come = service === undefined ? [] : this.#rulesOf(owner, service, input, out)
       if (service === undefined) this.#known.delete(owner)
       else this.#known.set(owner, { service, rules: come })
       return { owner, gone, come }
@@ -321,10 +325,18 @@ export class ProxyModel implements Iterable<Rule> {
     yield* this.#hostPorts
   }
 
+  /** None after an exception: the former rules may admit sources or lead to addresses that are wrong by now. */
+  #rulesOf(key: string, service: Service, input: ProxyInput, out: Suspension): readonly Rule[] {
+    const site = { loop: 'service proxy', object: service }
+    const rules = isolated(site, () => serviceRules(service, input, out), undefined)
+    if (rules === undefined) this.#failed.add(key)
+    return rules ?? []
+  }
+
   #untouchedButDue(input: ProxyInput): Map<string, Service | undefined> {
     const before = this.#before
     if (before === undefined) return new Map(input.services.map((service) => [`${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`, service]))
     const keys = [...movedServices(this.#known.keys(), before, input), ...newPortOwners(before.peerPorts, input.peerPorts)]
-    return new Map(keys.map((key) => [key, this.#known.get(key)?.service]))
+    return new Map([...keys, ...this.#failed].map((key) => [key, this.#known.get(key)?.service]))
   }
 }

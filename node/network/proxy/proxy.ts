@@ -3,6 +3,7 @@
 // endpoint costs its Service only: nothing on that way goes through all Services, Nodes or members.
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
+import { ExceptionRetries } from '../../base/exceptions.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Gauge, Histogram, Metrics } from '../../base/metrics.ts'
 import type { MembershipView } from '../../base/views.ts'
@@ -56,6 +57,7 @@ export class Proxy {
   /** Those of this machine. */
   readonly #pods: Informer<Pod>
   readonly #loading: CoalescedRun
+  readonly #retries: ExceptionRetries
   /** Of the time since a change, and of that for the rules alone. */
   readonly #seconds: readonly Histogram<never>[]
   readonly #loadSeconds: Histogram<never>
@@ -88,6 +90,7 @@ export class Proxy {
     this.#seconds = [deps.metrics.histogram(syncSeconds), deps.metrics.histogram(programmingSeconds)]
     this.#loadSeconds = deps.metrics.histogram(loadSeconds)
     this.#frontends = deps.metrics.gauge(frontends)
+    this.#retries = new ExceptionRetries(deps.clock)
     this.#loading = new CoalescedRun({
       clock: deps.clock,
       run: () => this.#load(),
@@ -143,6 +146,7 @@ export class Proxy {
     for (const end of this.#endings.splice(0)) end()
     for (const waiter of this.#waiters) this.#answer(waiter, false)
     await this.#loading.stop()
+    this.#retries.cancel()
     this.#deps.driver.close()
     await this.#deps.flows.stop()
   }
@@ -198,7 +202,7 @@ export class Proxy {
   async #apply(): Promise<void> {
     const peerPorts = await this.#peerPorts()
     const serving = this.#surroundings.now()
-    const changes = this.#update(serving, peerPorts)
+    const changes = this.#retries.attempt('rules', () => this.#update(serving, peerPorts), () => this.#changed())
     for (const { owner, come } of changes) this.#unloaded.set(owner, { rules: come, slices: serving.slicesOf(owner) })
     const news = { gone: changes.flatMap(({ gone }) => gone), come: changes.flatMap(({ come }) => come) }
     this.#ruleCount += news.come.length - news.gone.length

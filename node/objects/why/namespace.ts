@@ -5,6 +5,7 @@ import { broken, hasLasted, leadingTo, subjectOf, waiting } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { whyClaim } from './claim.ts'
 import { whyAny } from './deletion.ts'
+import { whyExceptions } from './exceptions.ts'
 import { fullResource, kinds } from './kinds.ts'
 import type { Kind } from './kinds.ts'
 import { longestDeletionMs, mostListed } from './limits.ts'
@@ -71,5 +72,6 @@ export function whyAll(namespaces: readonly string[], world: World): readonly An
   // What is in a namespace that ends is meant to fail.
   const staying = answersIn(survey).filter(({ subject }) => !ending.some(({ metadata }) => metadata.name === subject.namespace))
   const nodes = (survey.list(kinds.nodes) ?? []).map((node) => whyNode(node, survey))
-  return withoutRepeats([...nodes, ...ending.map((namespace) => whyNamespace(namespace, world)), ...staying])
+  const deletions = ending.map((namespace) => whyNamespace(namespace, world))
+  return withoutRepeats([...whyExceptions(survey), ...nodes, ...deletions, ...staying])
 }

@@ -2,6 +2,7 @@
 import type { Answer, Subject } from './answer.ts'
 import { whyClaim } from './claim.ts'
 import { whyAny } from './deletion.ts'
+import { withExceptions } from './exceptions.ts'
 import { routeKinds, whyGateway, whyRoute } from './gateway.ts'
 import { whyIngress } from './ingress.ts'
 import { fullResource, kinds } from './kinds.ts'
@@ -27,7 +28,7 @@ function explained<T extends Item>(kind: Kind<T>, why: (item: T, world: World) =
     names,
     why: (namespace, name, world) => {
       const found = world.get(kind, namespace, name)
-      return typeof found === 'string' ? found : why(found, world)
+      return typeof found === 'string' ? found : withExceptions(why(found, world), found, world)
     },
   }
 }

@@ -140,6 +140,12 @@ export class World {
     return lists.flatMap((events) => bySubject(events, uid)).sort((a, b) => timeOf(a).localeCompare(timeOf(b)))
   }
 
+  /** The warnings in all namespaces of the survey. */
+  surveyedWarnings(): readonly Event[] {
+    const fields = 'type=Warning'
+    return (this.#survey ?? []).flatMap((namespace) => this.#read(kinds.events, { namespace, fields }) ?? [])
+  }
+
   /** The newest warning about an object. */
   warningOf(item: Item): Event | undefined {
     return this.eventsOf(item).findLast(({ type }) => type === 'Warning')

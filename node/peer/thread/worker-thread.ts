@@ -2,6 +2,7 @@
 // its half second of loading runs beside that of the main thread. A daemon that was killed must be back before it counts as dead.
 import { Worker } from 'node:worker_threads'
 import { assert } from '../../../protocol/base/assert.ts'
+import { fatalOnException } from '../../base/exceptions.ts'
 import { atEndOfTurn } from '../../platform/turn.ts'
 import { youngRoom } from '../../platform/tuning/young-room.ts'
 import { portLink } from './link.ts'
@@ -23,7 +24,12 @@ export class PeerThread {
     this.#worker.on('exit', (code) => ended(this.#failure ?? `exit status ${code}`))
     this.#worker.postMessage(options)
     const link = portLink<Order, Report>(this.#worker, atEndOfTurn)
-    return { ...link, close: () => link.close().then(() => this.end()) }
+    return {
+      ...link,
+      // Reports carry the committed entries, none of which may be skipped or half applied.
+      onMessage: (take) => link.onMessage((report) => fatalOnException(() => take(report))),
+      close: () => link.close().then(() => this.end()),
+    }
   }
 
   /** Ends the thread, started or not. */

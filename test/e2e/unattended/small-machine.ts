@@ -17,6 +17,7 @@ import { expecting } from '../../../node/platform/failures.ts'
 import { GroupFiles } from '../../../node/platform/kernel/headroom.ts'
 import { childrenOf } from '../../../node/platform/process-table.ts'
 import { freshHome, shoal, TestCluster } from '../../support/cluster.ts'
+import { failOnCrashes } from '../../support/crashes.ts'
 import { eventually } from '../../support/eventually.ts'
 
 export const mebi = 1024 ** 2
@@ -184,10 +185,12 @@ export class SmallMachine {
 
   async stop(): Promise<void> {
     await this.unwatch()
+    const crashes = this.#cluster?.crashes() ?? []
     await this.#cluster?.local.close()
     await shoal(this.#home, 'down')
     execFileSync('umount', ['--lazy', this.#folder])
     rmSync(`${this.#home}.disk`)
     await shoal(this.#home, 'down', '--purge')
+    failOnCrashes(crashes)
   }
 }

@@ -8,6 +8,7 @@ import type { ClusterStatus, PeerStatus } from '../../../node/base/control.ts'
 import type { Node, Pod, Service } from '../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
 import { report, run, type CommandResult } from '../cluster.ts'
+import { crashesIn, failOnCrashes } from '../crashes.ts'
 import { eventually } from '../eventually.ts'
 import { Kubectl } from '../kubectl.ts'
 import { docker, must, tryDocker } from './docker.ts'
@@ -202,10 +203,12 @@ export class ComposeCluster {
 
   /** Removes containers, network and volumes. */
   async purge(): Promise<void> {
+    const { stdout: log } = await this.compose('logs', '--no-color')
     await this.endAlone()
     const { status, stderr } = await this.compose('down', '--volumes', '--timeout', '1')
     rmSync(this.#folder, { recursive: true, force: true })
     if (status !== 0) throw new Error(`docker-compose down ended with ${status}: ${stderr}`)
+    failOnCrashes(crashesIn(log))
   }
 
   /** What the containers logged, for a test that failed. */

@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CommandResult } from '../cluster.ts'
+import { crashesIn, failOnCrashes } from '../crashes.ts'
 import { eventually } from '../eventually.ts'
 import { Kubectl } from '../kubectl.ts'
 import { peerContainer } from './cluster.ts'
@@ -63,8 +64,10 @@ export class RealMachines {
   }
 
   async stop(): Promise<void> {
+    const logs = await Promise.all(this.names.map((name) => this.on(name, 'journalctl --unit=shoal --output=cat')))
     for (const name of this.names) await tryDocker('rm', '--force', '--volumes', name)
     await tryDocker('network', 'rm', this.#network)
     rmSync(this.#folder, { recursive: true, force: true })
+    failOnCrashes(logs.flatMap(({ stdout }) => crashesIn(stdout)))
   }
 }
