@@ -138,7 +138,7 @@ export interface EndpointSlice extends Item {
     readonly conditions?: { readonly ready?: boolean }
     readonly nodeName?: string
     readonly targetRef?: { readonly kind?: string; readonly name?: string; readonly namespace?: string }
-  }[]
+  }[] | null
 }
 
 export interface KubeEvent extends Item {

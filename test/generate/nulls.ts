@@ -1,5 +1,5 @@
 // Which fields of stored objects can be null. Go writes null for an unset list, map, time or pointer that lacks
-// `omitempty`, and so does node/objects/decode.ts. test/integration/odd-objects holds the API to the resulting types.
+// `omitempty`, and so does node/objects/decode.ts. odd-objects.test.ts holds the API to the resulting types.
 
 /** The schema calls these required, but the API accepts objects without them, as Kubernetes does. */
 const notEnforced: ReadonlySet<string> = new Set([

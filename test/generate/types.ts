@@ -51,7 +51,8 @@ for (const [definition, scalar] of table('definitions') as [string, string][]) {
     const isRequired = row.required_before || row.required
     const always = isRequired === '1' || (field === 'metadata' && /(Object|List)Meta$/.test(type) && own.some((other) => other.field === 'kind'))
     const key = /^[A-Za-z_$][\w$]*$/.test(field) ? field : JSON.stringify(field)
-    const orNull = canBeNull(`${nameOf(definition)}.${field}`, { ...row, isRequired: always }) ? ' | null' : ''
+    const facts = { ...row, isRequired: always && row.required === '1' }
+    const orNull = canBeNull(`${nameOf(definition)}.${field}`, facts) ? ' | null' : ''
     return `  readonly ${key}${always ? '' : '?'}: ${typeOf(type)}${orNull}${always ? '' : ' | undefined'}`
   })
   out.body.push(`export interface ${nameOf(definition)} {\n${lines.join('\n')}\n}\n`)

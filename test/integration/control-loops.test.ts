@@ -115,7 +115,7 @@ describe('integration / control loops on the real API', function () {
     assert.deepEqual(running.map((pod) => pod.spec?.nodeName).sort(), ['a', 'b', 'c'])
     await eventually('three ready endpoints', async () => {
       const { items } = await client.resource(endpointSlices).list({ namespace: 'default', labelSelector: 'kubernetes.io/service-name=web' })
-      return items.length === 1 && items[0]?.endpoints.filter((one) => one.conditions?.ready === true).length === 3
+      return items.length === 1 && items[0]?.endpoints?.filter((one) => one.conditions?.ready === true).length === 3
     })
     assert.ok(await client.resource(serviceAccounts).get('default', 'kube-system'))
   })

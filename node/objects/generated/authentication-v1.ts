@@ -29,13 +29,13 @@ export interface TokenRequest {
 }
 
 export interface TokenRequestSpec {
-  readonly audiences: readonly (string)[]
+  readonly audiences: readonly (string)[] | null
   readonly boundObjectRef?: BoundObjectReference | null | undefined
   readonly expirationSeconds?: number | null | undefined
 }
 
 export interface TokenRequestStatus {
-  readonly expirationTimestamp: string
+  readonly expirationTimestamp: string | null
   readonly token: string
 }
 

@@ -35,7 +35,7 @@ export interface EndpointPort {
 export interface EndpointSlice {
   readonly addressType: string
   readonly apiVersion?: string | undefined
-  readonly endpoints: readonly (Endpoint)[]
+  readonly endpoints: readonly (Endpoint)[] | null
   readonly kind?: string | undefined
   readonly metadata: ObjectMeta
   readonly ports?: readonly (EndpointPort)[] | null | undefined

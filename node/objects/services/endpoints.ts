@@ -3,8 +3,7 @@ import type { Endpoint, EndpointSlice } from '../generated/discovery-v1.ts'
 
 /** The endpoints as a list: the API writes null where there are none. */
 export function endpointsIn(slice: EndpointSlice): readonly Endpoint[] {
-  const list: readonly Endpoint[] | null | undefined = slice.endpoints
-  return list ?? []
+  return slice.endpoints ?? []
 }
 
 /** Names the Service of an EndpointSlice. */

@@ -15,7 +15,7 @@ const database: Endpoints = {
 describe('controllers / endpoints / mirror', () => {
   let plane: ControlPlane
   const slices = (): readonly EndpointSlice[] => plane.api.all<EndpointSlice>('/apis/discovery.k8s.io/v1/endpointslices')
-  const served = (): readonly unknown[] => slices().map((slice) => [slice.endpoints.map((one) => [one.addresses[0], one.conditions?.ready]), slice.ports?.map((port) => port.port)])
+  const served = (): readonly unknown[] => slices().map((slice) => [slice.endpoints?.map((one) => [one.addresses[0], one.conditions?.ready]), slice.ports?.map((port) => port.port)])
 
   beforeEach(async () => {
     plane = new ControlPlane()

@@ -37,24 +37,24 @@ const made = (of: Service, pods: readonly Pod[]): EndpointSlice => {
 describe('controllers / endpoints / slices', () => {
   it('writes ready, serving and terminating of each Pod that has an address', () => {
     const slice = made(service(), [pod(1), pod(2, { ready: false }), pod(3, { ending: true }), pod(4, { phase: 'Failed' }), pod(5, { ip: '' })])
-    assert.deepEqual(slice.endpoints.map((one) => [one.addresses[0], one.conditions?.ready, one.conditions?.serving, one.conditions?.terminating]), [
+    assert.deepEqual(slice.endpoints?.map((one) => [one.addresses[0], one.conditions?.ready, one.conditions?.serving, one.conditions?.terminating]), [
       ['10.244.0.1', true, true, false], ['10.244.0.2', false, false, false], ['10.244.0.3', false, true, true],
     ])
-    assert.equal(slice.endpoints[0]?.nodeName, 'node')
-    assert.deepEqual(slice.endpoints[0]?.targetRef, { kind: 'Pod', namespace: 'n', name: 'p1', uid: 'u0001' })
+    assert.equal(slice.endpoints?.[0]?.nodeName, 'node')
+    assert.deepEqual(slice.endpoints?.[0]?.targetRef, { kind: 'Pod', namespace: 'n', name: 'p1', uid: 'u0001' })
     assert.deepEqual(slice.metadata.labels, { team: 'x', 'kubernetes.io/service-name': 'web', 'endpointslice.kubernetes.io/managed-by': 'endpointslice-controller.k8s.io' })
     assert.equal(slice.ports?.[0]?.port, 8080)
   })
 
   it('publishes Pods that are not ready when the Service says so', () => {
-    assert.equal(made(service({ publishNotReadyAddresses: true }), [pod(1, { ready: false })]).endpoints[0]?.conditions?.ready, true)
+    assert.equal(made(service({ publishNotReadyAddresses: true }), [pod(1, { ready: false })]).endpoints?.[0]?.conditions?.ready, true)
   })
 
   it('names Pods of a headless Service and marks its slices', () => {
     const slice = made(service({ clusterIP: 'None' }), [pod(1)])
-    assert.equal(slice.endpoints[0]?.hostname, 'h1')
+    assert.equal(slice.endpoints?.[0]?.hostname, 'h1')
     assert.equal(slice.metadata.labels?.['service.kubernetes.io/headless'], '')
-    assert.equal(made(service(), [pod(1)]).endpoints[0]?.hostname, undefined)
+    assert.equal(made(service(), [pod(1)]).endpoints?.[0]?.hostname, undefined)
   })
 
   it('keeps Pods with different numbers for one named port apart', () => {
@@ -75,20 +75,20 @@ describe('controllers / endpoints / slices', () => {
   it('changes one slice for one Pod, however many there are', () => {
     const pods = Array.from({ length: 250 }, (_, number) => pod(number + 1))
     const slices = plan(service(), pods).create
-    assert.deepEqual(slices.map((slice) => slice.endpoints.length), [100, 100, 50])
+    assert.deepEqual(slices.map((slice) => slice.endpoints?.length), [100, 100, 50])
     assert.deepEqual(plan(service(), pods, slices), { create: [], update: [], delete: [] })
     const changed = plan(service(), pods.map((one, number) => (number === 120 ? pod(121, { ready: false }) : one)), slices)
     assert.deepEqual([changed.create.length, changed.update.length, changed.delete.length], [0, 1, 0])
     const replaced = plan(service(), [...pods.slice(1), pod(300)], slices)
     assert.deepEqual([replaced.create.length, replaced.update.length, replaced.delete.length], [0, 1, 0])
     const most = plan(service(), [...pods, ...Array.from({ length: 60 }, (_, number) => pod(400 + number))], slices)
-    assert.deepEqual([most.create.map((slice) => slice.endpoints.length), most.update.length], [[10], 1])
+    assert.deepEqual([most.create.map((slice) => slice.endpoints?.length), most.update.length], [[10], 1])
   })
 
   it('means ready endpoints for their own zone when the Service prefers what is close', () => {
     const hints = (trafficDistribution?: string): unknown => planSlices({
       service: service({ trafficDistribution }), pods: [pod(1), pod(2, { ready: false })], node: (name) => ({ metadata: { name, labels: { 'topology.kubernetes.io/zone': 'east' } } }), slices: [],
-    }).create[0]?.endpoints.map((endpoint) => endpoint.hints)
+    }).create[0]?.endpoints?.map((endpoint) => endpoint.hints)
     assert.deepEqual(hints('PreferClose'), [{ forZones: [{ name: 'east' }] }, undefined])
     assert.deepEqual(hints('PreferSameZone'), hints('PreferClose'))
     assert.deepEqual(hints('PreferSameNode'), [{ forZones: [{ name: 'east' }], forNodes: [{ name: pod(1).spec?.nodeName }] }, undefined])

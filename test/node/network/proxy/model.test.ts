@@ -102,7 +102,7 @@ describe('network / proxy / model', () => {
   it('prefers endpoints for its own zone while there are some that live, and only where all are for one', () => {
     const base = slice([{ address: '10.244.1.2', node: 'a' }, { address: '10.244.2.2', node: 'b' }, { address: '10.244.3.2', node: 'c' }])
     const zones: readonly (string | undefined)[] = ['west', 'east', 'east']
-    const meant = (wanted: readonly (string | undefined)[]): readonly EndpointSlice[] => [{ ...base, endpoints: base.endpoints.map((one, at) => ({ ...one, hints: wanted[at] === undefined ? undefined : { forZones: [{ name: wanted[at] ?? '' }] } })) }]
+    const meant = (wanted: readonly (string | undefined)[]): readonly EndpointSlice[] => [{ ...base, endpoints: (base.endpoints ?? []).map((one, at) => ({ ...one, hints: wanted[at] === undefined ? undefined : { forZones: [{ name: wanted[at] ?? '' }] } })) }]
     deepEqual(backends({ slices: meant(zones), zone: 'west' }), ['10.244.1.2:8080'])
     deepEqual(backends({ slices: meant(zones), zone: 'east' }), ['10.244.2.2:8080', '10.244.3.2:8080'])
     const members = [member('a', 'dead'), member('b', 'alive'), member('c', 'alive')]
@@ -113,7 +113,7 @@ describe('network / proxy / model', () => {
   })
   it('prefers endpoints for its own node, and then those for its zone', () => {
     const base = slice([{ address: '10.244.1.2', node: 'a' }, { address: '10.244.2.2', node: 'b' }, { address: '10.244.3.2', node: 'c' }])
-    const endpoints = base.endpoints.map((one) => ({ ...one, hints: { forNodes: [{ name: one.nodeName ?? '' }], forZones: [{ name: one.nodeName === 'a' ? 'west' : 'east' }] } }))
+    const endpoints = (base.endpoints ?? []).map((one) => ({ ...one, hints: { forNodes: [{ name: one.nodeName ?? '' }], forZones: [{ name: one.nodeName === 'a' ? 'west' : 'east' }] } }))
     const slices = [{ ...base, endpoints }]
     deepEqual(backends({ slices, self: 'b', zone: 'east' }), ['10.244.2.2:8080'])
     deepEqual(backends({ slices, self: 'd', zone: 'east' }), ['10.244.2.2:8080', '10.244.3.2:8080'])
