@@ -9,6 +9,7 @@ import { endpointSlices, nodes, pods, services } from '../../../../node/client/r
 import { slicesByService } from '../../../../node/client/slices-by-service.ts'
 import { servingBackends } from '../../../../node/network/proxy/model.ts'
 import type { Pod, Service } from '../../../../node/objects/generated/core-v1.ts'
+import { retainedAnnotation, retainedValue } from '../../../../node/objects/pods/retention.ts'
 import { managerLabel, projectLabel } from '../../../../node/objects/pods/projects.ts'
 import { endpointsIn, managedBy, managedByLabel, serviceNameLabel } from '../../../../node/objects/services/endpoints.ts'
 import { FakeApi } from '../../../support/fake-api.ts'
@@ -70,6 +71,16 @@ describe('client / local informers', () => {
     report('True')
     storeSlice(false)
     deepEqual([backends(), podAddresses()], [[current, remote], [current]])
+  })
+
+  it('a retained Pod that is ready serves its machine alone, until it loses the mark', () => {
+    storePod({ annotations: { [retainedAnnotation]: retainedValue(pod, 'until-return') } })
+    report('False')
+    deepEqual(backends(), [remote])
+    report('True')
+    deepEqual(backends(), [current])
+    storePod({})
+    deepEqual(backends(), [current, remote])
   })
 
   it('never shows a listener half a change', () => {
