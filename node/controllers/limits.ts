@@ -57,6 +57,9 @@ export const brakeHoldMs = 60_000
  */
 export const evictionRate = { periodMs: 10_000, share: 0.01, leastMachines: 3 } as const
 
+/** While its eviction is held back, the Pods of a dead machine stay Ready for so long: Kubernetes' grace for a Node. */
+export const heldReadyMs = 50_000
+
 /** Silence of a kubelet that is no known member before its node counts as gone. */
 export const heartbeatLimitMs = 40_000
 

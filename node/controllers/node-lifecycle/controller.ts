@@ -19,7 +19,7 @@ import { lastingClaimKeysOf } from '../../objects/volumes/claims.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { heartbeatLimitMs, outageLookMs, takeoverPollMs } from '../limits.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
-import { EvictionRate } from './eviction-rate.ts'
+import { EvictionRate, stillReadyMs } from './eviction-rate.ts'
 import { Outages } from './outages.ts'
 import { brakeUntilMs, evictionOf, healthOf, mayForget, memberOf, type NodeHealth, planTaints, reachable, taintsAgainst, taintsAgainstTied, toldConditions, unknownConditions } from './plan.ts'
 import { Retainer } from './retainer.ts'
@@ -198,6 +198,8 @@ class NodeLifecycleController implements Controller {
     const brakeMs = brakeUntilMs(this.#membership.members(), bootMs)
       ?? this.#turnAtMs(node, [...others, ...unique], bootMs)
     const isHeld = brakeMs !== undefined && brakeMs > bootMs
+    const readyMs = stillReadyMs(this.#memberOf(node.metadata.name ?? ''), bootMs)
+    if (isHeld && readyMs > 0) return Math.min(readyMs, brakeMs - bootMs)
     const absence = this.#retainer.absenceOf(node, this.#memberOf(node.metadata.name ?? ''), all)
     // Endpoints first: a Pod that cannot answer must leave every Service before anything else is done about it.
     if (health === 'gone') await Promise.all(others.map((pod) => this.#tell(pod, { isGone: true, leaves: !isHeld && this.#isDue(pod, node, absence) })))

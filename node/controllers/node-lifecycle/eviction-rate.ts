@@ -1,7 +1,15 @@
 // Limits how many dead machines lose their Pods at a time. When many go at once, the cause is more often overload or
 // the network than the machines: replacing all their Pods would add load, and those that return in time keep theirs.
 import type { MemberView } from '../../base/views.ts'
-import { brakeLeastPeers, evictionRate } from '../limits.ts'
+import { brakeLeastPeers, evictionRate, heldReadyMs } from '../limits.ts'
+
+/**
+ * How much longer the Pods of a member whose eviction is held back stay Ready. Each that changes is a changed
+ * EndpointSlice for all machines to read, which under overload makes more of them seem dead. Proxies do not wait for
+ * this: they go by membership.
+ */
+export const stillReadyMs = (member: MemberView | undefined, nowMs: number): number =>
+  (member?.state === 'dead' ? Math.max(0, member.sinceMs + heldReadyMs - nowMs) : 0)
 
 /** Hands out turns. A peer that takes the controllers over counts anew. */
 export class EvictionRate {

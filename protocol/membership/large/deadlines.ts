@@ -10,6 +10,10 @@ export class Deadlines {
     return this.#earliestMs
   }
 
+  get size(): number {
+    return this.#atMs.size
+  }
+
   of(peer: PeerId): number | undefined {
     return this.#atMs.get(peer)
   }

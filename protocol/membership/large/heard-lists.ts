@@ -47,6 +47,13 @@ export class HeardLists {
     this.#pace = pace
   }
 
+  /** The slowest pace of any holder. One that has just started learns of overload by it. */
+  get slowestPace(): number {
+    let pace = this.#pace
+    for (const { list } of this.#others.values()) pace = Math.max(pace, paceIn(list))
+    return pace
+  }
+
   /** The pace of another holder's machines. */
   paceOf(holder: PeerId): number {
     return paceIn(this.#others.get(holder)?.list ?? {})

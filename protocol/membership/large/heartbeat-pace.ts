@@ -3,21 +3,26 @@
 import type { BootMs } from '../../base/ids.ts'
 import { paceLimits } from './limits.ts'
 
-/** What a holder knows of its load. Both counts run from its start. */
+/** What a holder knows of its load. */
 export interface Load {
   /** Followers and guests of the whole cluster. */
   readonly machines: number
-  /** By how much its ticks were late. */
+  /** By how much its ticks were late, since it started. */
   readonly lateMs: number
-  /** How often a machine was missed, and was heard again soon. */
+  /** How often a machine was missed, and was heard again soon, since it started. */
   readonly falseAlarms: number
+  /** Machines that are suspected now. */
+  readonly suspects: number
 }
+
+/** Whether so many of these machines hardly fail each by itself. */
+export const areMany = (count: number, machines: number): boolean =>
+  count >= Math.max(paceLimits.manyLeast, machines * paceLimits.manyShare)
 
 function isOverloaded(before: Load, now: Load, periodMs: number): boolean {
   if (now.machines < paceLimits.leastMachines) return false
-  const manyAlarms = Math.max(paceLimits.leastFalseAlarms, now.machines * paceLimits.falseAlarmShare)
   const isLate = now.lateMs - before.lateMs >= periodMs * paceLimits.lateShare
-  return isLate || now.falseAlarms - before.falseAlarms >= manyAlarms
+  return isLate || areMany(now.falseAlarms - before.falseAlarms, now.machines)
 }
 
 /** A pace is a whole factor on the time between heartbeats and on the timeouts that depend on it; 1 is the usual. */
@@ -46,6 +51,9 @@ export class HeartbeatPace {
     if (isOverloaded(last.load, load, periodMs)) {
       this.#asked = Math.min(paceLimits.slowest, this.#asked + 1)
       this.#tolerated = Math.max(this.#tolerated, this.#asked)
+      this.#calmSinceMs = nowMs
+    } else if (areMany(load.suspects, load.machines)) {
+      // They may be gone, so this is no sign of overload. But neither is it a sign that overload is over.
       this.#calmSinceMs = nowMs
     } else if (nowMs - this.#calmSinceMs >= paceLimits.calmMs) {
       this.#tolerated = this.#asked

@@ -196,7 +196,7 @@ export class HolderSide {
       this.#verdicts.review(machine, nowMs)
     }
     for (const holder of this.#orphaned.take(hasPassed)) for (const machine of this.#lists.drop(holder)) this.#verdicts.review(machine, nowMs)
-    this.#verdicts.tick(nowMs, this.#pace.tolerated)
+    this.#verdicts.tick(nowMs)
     if (nowMs >= this.#listDueMs) this.#publish(nowMs)
     if (nowMs >= this.#nextMs.compare) this.#compare(nowMs)
     if (nowMs >= this.#pushDueMs) this.#push(nowMs)

@@ -60,11 +60,13 @@ export const paceLimits = {
   reviewMs: 5_000,
   /** A holder is overloaded if it was late for this share of a period. */
   lateShare: 0.3,
-  /** It also is if this share of the machines, and at least so many, were missed and heard again in a period. */
-  falseAlarmShare: 0.05,
-  leastFalseAlarms: 5,
+  /** It also is if many machines were missed and heard again in a period: this share, and at least so many. */
+  manyShare: 0.05,
+  manyLeast: 5,
+  /** If many are suspected together under overload, they have so long for each step of the pace until they are dead. */
+  massSuspicionMs: 60_000,
   /** A machine that was dead for longer was really away. */
-  falseAlarmMostMs: 20_000,
+  falseAlarmMostMs: 60_000,
   /** Time without overload for each step back. Longer than the slowest heartbeat with its timeout. */
   calmMs: 15_000,
 } as const

@@ -6,7 +6,7 @@ import { arrivalMs } from '../limits.ts'
 import type { Member, MemberState } from '../types.ts'
 import { Deadlines } from './deadlines.ts'
 import type { HeardLists } from './heard-lists.ts'
-import type { Load } from './heartbeat-pace.ts'
+import { areMany, type Load } from './heartbeat-pace.ts'
 import { paceLimits, unheardDeadMs } from './limits.ts'
 import type { OwnTime } from './own-time.ts'
 
@@ -26,6 +26,8 @@ export class Verdicts {
   readonly #latecomers = new Latecomers()
   #falseAlarms = 0
   #pace = 1
+  /** Many were suspected together under overload, and the last of them are not back yet. */
+  #isMassSuspicion = false
 
   constructor(lists: HeardLists, time: OwnTime, changed: (member: Member) => void) {
     this.#lists = lists
@@ -35,7 +37,12 @@ export class Verdicts {
 
   /** What the pace of heartbeats goes by. */
   get load(): Load {
-    return { machines: this.#members.size, lateMs: this.#time.lateMs, falseAlarms: this.#falseAlarms }
+    return {
+      machines: this.#members.size,
+      lateMs: this.#time.lateMs,
+      falseAlarms: this.#falseAlarms,
+      suspects: this.#suspects.size,
+    }
   }
 
   has(peer: PeerId): boolean {
@@ -88,9 +95,10 @@ export class Verdicts {
     else if (member.state === 'alive' && this.#expected.of(peer) === undefined) this.#move(member, 'suspect', nowMs)
   }
 
-  /** `pace`: the slowest that this holder tolerates. */
-  tick(nowMs: BootMs, pace: number): void {
-    this.#pace = pace
+  tick(nowMs: BootMs): void {
+    this.#pace = this.#lists.slowestPace
+    if (this.#pace === 1 || this.#suspects.size === 0) this.#isMassSuspicion = false
+    else if (areMany(this.#suspects.size, this.#members.size)) this.#isMassSuspicion = true
     const time = this.#time
     for (const peer of this.#expected.take((atMs) => time.hasPassed(atMs))) this.review(peer, nowMs)
     const longerMs = this.#longerMs
@@ -104,8 +112,10 @@ export class Verdicts {
     return this.#time.toBootMs(Math.min(this.#expected.earliestMs, this.#suspects.earliestMs + this.#longerMs))
   }
 
-  /** What suspects get on top while this holder is late itself, or has slowed heartbeats down. */
+  /** What suspects get on top while this holder is late itself, or any has slowed heartbeats down. */
   get #longerMs(): number {
+    // A suspect costs nothing. A death costs a handshake, and writes that all machines must read, so it brings more.
+    if (this.#isMassSuspicion) return paceLimits.massSuspicionMs * (this.#pace - 1)
     return unheardDeadMs * (Math.max(this.#time.patience, this.#pace) - 1)
   }
 

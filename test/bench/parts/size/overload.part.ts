@@ -24,9 +24,9 @@ const lookEveryMs = 5_000
 async function findTrouble(cluster: HollowCluster, client: Client, machines: number): Promise<string | undefined> {
   // Only a peer that has a quorum and has caught up answers this.
   await Promise.all(cluster.clients.map((one) => one.resource(namespaces).list()))
-  const alive = (await statusOf(cluster)).peers.filter(({ state }) => state === 'alive').length
+  const { alive = [], suspect = [] } = Object.groupBy((await statusOf(cluster)).peers, ({ state }) => state)
   const members = machines + cluster.clients.length
-  if (alive < members) return `${alive} of ${members} machines are alive`
+  if (alive.length < members) return `${alive.length} of ${members} machines are alive, ${suspect.length} suspected`
   const ready = await readyMachines(client)
   if (ready < machines) return `${ready} of ${machines} Nodes are Ready`
   const { watching, failures } = await cluster.order({ kind: 'tell' })

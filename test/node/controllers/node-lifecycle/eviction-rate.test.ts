@@ -1,7 +1,7 @@
 // Machines that die together lose their Pods a few at a time, unless the cluster is small.
 import { deepEqual, equal } from 'node:assert/strict'
 import type { MemberView } from '../../../../node/base/views.ts'
-import { brakeHoldMs, evictionRate } from '../../../../node/controllers/limits.ts'
+import { brakeHoldMs, evictionRate, heldReadyMs } from '../../../../node/controllers/limits.ts'
 import { EvictionRate } from '../../../../node/controllers/node-lifecycle/eviction-rate.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
@@ -34,18 +34,20 @@ describe('controllers / node lifecycle / eviction rate', () => {
     return plane.pods().filter(({ metadata }) => metadata.deletionTimestamp === undefined).length
   }
 
-  it('takes all Pods out of service at once, evicts in turns, and spares machines that return', async () => {
+  it('evicts in turns, and leaves the Pods of machines that return before theirs untouched', async () => {
     await lose(30, 8)
-    equal(plane.pods().filter(isPodReady).length, 0)
     deepEqual([await stayingAfter(0), await stayingAfter(evictionRate.periodMs)], [5, 2])
     for (const name of names(8)) plane.membership.set(name, 'alive')
     equal(await stayingAfter(evictionRate.periodMs), 2)
+    equal(plane.pods().filter(isPodReady).length, 2)
   })
 
   it('also holds after the minute that follows the death of more than a third', async () => {
     await lose(10, 5)
-    equal(await stayingAfter(0), 5)
-    equal(await stayingAfter(brakeHoldMs), 2)
+    equal(plane.pods().filter(isPodReady).length, 5)
+    equal(await stayingAfter(heldReadyMs), 5)
+    equal(plane.pods().filter(isPodReady).length, 0)
+    equal(await stayingAfter(brakeHoldMs - heldReadyMs), 2)
     equal(await stayingAfter(evictionRate.periodMs), 0)
   })
 

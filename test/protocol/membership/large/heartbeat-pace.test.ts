@@ -79,6 +79,24 @@ describe('protocol / membership / pace of heartbeats', () => {
     ok(fleet.untilAllSee([fleet.get(20)], 'dead') <= 30_000)
   })
 
+  it('only suspects many that fall silent together under overload, also at a holder that has just started', () => {
+    const fleet = fleetAt(servingLevel)
+    starveHolders(fleet)
+    const many = fleet.machines.slice(20)
+    for (const machine of many) machine.vanish()
+    fleet.get(0).start()
+    fleet.run(150_000)
+    equal(fleet.untilAllSee(many, 'suspect'), 0)
+    ok(fleet.untilAllSee(many, 'dead') <= 60_000)
+  })
+
+  it('finds many dead within 10 s if there was no overload', () => {
+    const fleet = fleetAt(servingLevel)
+    const many = fleet.machines.slice(20)
+    for (const machine of many) machine.vanish()
+    ok(fleet.untilAllSee(many, 'dead') <= 10_000)
+  })
+
   it('gives the machines of a slowed holder that vanishes the time to notice it', () => {
     for (const laterMs of [0, 3_000, 6_000]) {
       const fleet = fleetAt(servingLevel)
