@@ -31,7 +31,7 @@ export const volumeBindingTellMs = 30_000
 /** Longest such wait; then the Pod gives up its place and is tried again. */
 export const volumeBindingMostMs = 600_000
 
-/** How long a node must have been available before a displaced Pod returns. Doubles with each return of that workload. */
+/** How long a node must be available before a displaced Pod returns. Doubles with each return of the workload. */
 export const returnStableMs = 60_000
 export const returnStableMostMs = 3_600_000
 /** Returns of a workload are forgotten this long after the last one. */

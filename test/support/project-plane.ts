@@ -61,7 +61,8 @@ export class ProjectPlane extends ControlPlane {
   async addDatabase(pod: Partial<PodSpec> = {}): Promise<void> {
     this.api.put('/apis/storage.k8s.io/v1/storageclasses', makeClass({ metadata: { name: 'local' } }))
     this.api.put('/api/v1/namespaces/default/persistentvolumeclaims', makeClaim({ storageClassName: 'local' }))
-    await this.addService('db', 1, { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }], ...pod })
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }]
+    await this.addService('db', 1, { volumes, ...pod })
   }
 
   /** Changes the Deployment of a service, and lets that take effect. */

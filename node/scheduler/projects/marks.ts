@@ -26,7 +26,8 @@ export function marksOf(pod: Pod, nodeName: string, cluster: ClusterState): Pod[
   const ranking = new Ranking(pod, cluster)
   const better = cluster.nodes.filter((state) => ranking.isBetter(state, chosen) && allowsNode(pod, state.node))
   // A predecessor holds its memory and its ports only until it has ended.
-  const [missed] = ranking.best(better.filter((state) => isUnavailable(state, cluster) || ranking.hasPredecessorOn(state)))
+  const closedForNow = better.filter((state) => isUnavailable(state, cluster) || ranking.hasPredecessorOn(state))
+  const [missed] = ranking.best(closedForNow)
   if (missed !== undefined) return { [displacedAnnotation]: nameOf(missed) }
   const hasOwnCost = pod.metadata.annotations?.[deletionCostAnnotation] !== undefined
   return ranking.isAnchoredOn(chosen) && !hasOwnCost ? { [deletionCostAnnotation]: '1' } : undefined

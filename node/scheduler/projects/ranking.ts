@@ -100,7 +100,8 @@ export class Ranking {
     const claims = projects?.claimsIn(this.#pod.metadata.namespace ?? '') ?? []
     const homes = new Set(claims.flatMap(({ spec }) => volumes.volume(spec?.volumeName ?? '') ?? []).map(homeOf))
     // A volume that does not exist yet will be made on the node that was chosen for its Pod.
-    const awaitsVolume = (pod: Pod): boolean => !claimKeysOf(pod).flatMap((key) => volumes.claim(key) ?? []).every(isBound)
+    const awaitsVolume = (pod: Pod): boolean =>
+      !claimKeysOf(pod).flatMap((key) => volumes.claim(key) ?? []).every(isBound)
     return nodes.filter((state) => homes.has(nameOf(state)) || this.#othersOn(state).some(awaitsVolume))
   }
 
@@ -115,7 +116,8 @@ export class Ranking {
     const { nodes } = this.#cluster
     if (nodes.some((state) => this.#replicasOn(state) > 0)) return []
     const isNeighbour = (other: Pod): boolean => isPodActive(other) && serviceOf(other) !== serviceOf(this.#pod)
-    const servicesOn = (state: NodeState): number => new Set(this.#othersOn(state).filter(isNeighbour).map(serviceOf)).size
+    const servicesOn = (state: NodeState): number =>
+      new Set(this.#othersOn(state).filter(isNeighbour).map(serviceOf)).size
     return [(state) => -servicesOn(state), distanceTo(nodes.filter((state) => servicesOn(state) > 0))]
   }
 }

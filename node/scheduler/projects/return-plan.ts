@@ -61,9 +61,10 @@ function nodeNamed(name: string | undefined, { nodes }: ClusterState): NodeState
 export function findMove(
   { pods, cluster }: ReturnView, isStable: (nodeName: string) => boolean, plugins: readonly Plugin[], random: Random,
 ): Move | undefined {
-  // A retained Pod may serve again, and then its ReplicaSet removes the displaced one.
-  if (pods.some(isRetained)) return undefined
-  for (const pod of pods.filter(wantsToReturn)) {
+  // A retained Pod whose node is back is about to serve again, and then its ReplicaSet removes the displaced one.
+  const retaining = pods.filter(isRetained).flatMap(({ spec }) => nodeNamed(spec?.nodeName, cluster) ?? [])
+  if (retaining.some((state) => !isUnavailable(state, cluster))) return undefined
+  for (const pod of pods.filter((one) => wantsToReturn(one) && !isRetained(one))) {
     const current = nodeNamed(pod.spec?.nodeName, cluster)
     if (current === undefined) continue
     const ranking = new Ranking(pod, cluster)
@@ -77,7 +78,8 @@ export function findMove(
     }
     const nodeName = targetAmong(cluster.nodes)
     // The user may prefer the current node, which only the Pod itself closes to a second one.
-    const vacated = cluster.nodes.with(cluster.nodes.indexOf(current), without(current, new Set([pod.metadata.uid ?? ''])))
+    const itself = new Set([pod.metadata.uid ?? ''])
+    const vacated = cluster.nodes.map((state) => (state === current ? without(state, itself) : state))
     if (nodeName !== undefined && targetAmong(vacated) !== undefined) return { pod, nodeName }
   }
   return undefined
@@ -99,17 +101,18 @@ export function obstacleOf({ replicaSet, deployment }: Workload): string | undef
 }
 
 /** The next step for `old`, which is being replaced. */
-export function planReturn(old: Pod, { pods, cluster, nowMs }: ReturnView, workload: Workload | undefined): ReturnStep {
+export function planReturn(old: Pod, view: ReturnView, workload: Workload | undefined): ReturnStep {
+  const { pods, cluster, nowMs } = view
   const cancel = (reason: string): ReturnStep => ({ kind: 'cancel', reason })
   const current = nodeNamed(old.spec?.nodeName, cluster)
-  if (workload === undefined || current === undefined || !wantsToReturn(old)) return cancel('it is no longer to be moved')
+  if (workload === undefined || current === undefined || !wantsToReturn(old)) return cancel('it cannot be moved')
   const obstacle = obstacleOf(workload)
   if (obstacle !== undefined) return cancel(obstacle)
 
   const sinceMs = Date.parse(old.metadata.annotations?.[returningAnnotation] ?? '')
   // False also for a time that cannot be read, or lies far ahead.
   const isWithin = (limitMs: number): boolean => Math.abs(nowMs - sinceMs) < limitMs
-  const isNew = ({ metadata }: Pod): boolean => Date.parse(metadata.creationTimestamp ?? '') >= sinceMs - timestampSlackMs
+  const isNew = (pod: Pod): boolean => Date.parse(pod.metadata.creationTimestamp ?? '') >= sinceMs - timestampSlackMs
   const isPlacedBetter = (pod: Pod): boolean => {
     const place = nodeNamed(pod.spec?.nodeName, cluster)
     return place !== undefined && !isUnavailable(place, cluster) && new Ranking(pod, cluster).isBetter(place, current)

@@ -4,6 +4,7 @@ import { ApiError } from '../../../../node/client/errors.ts'
 import type { Node, Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
 import { isReturning, surgeElsewhereAnnotation } from '../../../../node/objects/pods/projects.ts'
+import { isRetained } from '../../../../node/objects/pods/retention.ts'
 import { pinnedTo, ProjectPlane, reserving } from '../../../support/project-plane.ts'
 
 const withHostPort = { containers: [{ name: 'main', image: 'app', ports: [{ containerPort: 53, hostPort: 53 }] }] }
@@ -58,7 +59,7 @@ describe('scheduler / projects / returner', () => {
     deepEqual(names(), before)
   }
 
-  it('starts the new Pod after a minute, and ends the old one once that is ready, also under another scheduler', async () => {
+  it('starts the new Pod after a minute, and ends the old one later, also under another scheduler', async () => {
     await displaced()
     await pass(50)
     ok(!isBack())
@@ -86,6 +87,15 @@ describe('scheduler / projects / returner', () => {
     deepEqual(plane.placesOf('web'), ['server'])
   })
 
+  it('does not wait for a replica that is retained on a machine that stays away', async () => {
+    await plane.addService('web', 4)
+    plane.membership.set('server', 'dead')
+    await pass(20)
+    await drainAndUncordon('far')
+    await pass(90)
+    deepEqual([plane.placesOf('web').includes('far'), plane.pods().some(isRetained)], [true, true])
+  })
+
   it('spreads replicas again that had to share a machine', async () => {
     await plane.addService('web', 4)
     await drainAndUncordon('far')
@@ -103,7 +113,8 @@ describe('scheduler / projects / returner', () => {
 
   it('leaves a Pod without the mark, as earlier versions placed it', async () => {
     await displaced()
-    plane.api.change(pathOf(plane.podsOf('web')[0]), (pod: Pod) => ({ ...pod, metadata: { ...pod.metadata, annotations: {} } }))
+    const unmarked = (pod: Pod): Pod => ({ ...pod, metadata: { ...pod.metadata, annotations: {} } })
+    plane.api.change(pathOf(plane.podsOf('web')[0]), unmarked)
     await assertStays()
   })
 
