@@ -37,6 +37,15 @@ describe('deploy / rollout / deploy', function () {
   }
   const runs = (pod: string): Promise<unknown> => eventually(`${pod} to run`, async () => (await bench.running()).includes(pod), 30_000)
 
+  it('starts services with volumes before others', async () => {
+    const written: string[] = []
+    await bench.deploy({ app: web('1'), db: db('1') }, spied(({ method, path, query }) => {
+      const [, name] = path.split('/deployments/')
+      if (method === 'PATCH' && name !== undefined && query?.['dryRun'] === undefined) written.push(name)
+    }))
+    deepEqual(written, ['db', 'app'])
+  })
+
   it('starts services in the order of depends_on, and writes nothing the second time', async () => {
     const project = {
       web: web('1', needs('migrate', 'service_completed_successfully')),

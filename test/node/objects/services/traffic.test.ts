@@ -1,4 +1,4 @@
-// Which endpoints a Service prefers.
+// Which endpoints the requests to a Service prefer, by default and by what its user says.
 import { equal } from 'node:assert/strict'
 import { managerLabel, projectLabel } from '../../../../node/objects/pods/projects.ts'
 import { topologyAnnotation, trafficDistributionOf } from '../../../../node/objects/services/traffic.ts'
