@@ -1,4 +1,4 @@
-// Tells clients that read from a peer without a quorum how old the answer is: kubectl by a warning, programs by a header.
+// Tells clients of a peer without a quorum how old its answer is: kubectl by a warning, programs by a header.
 import { noQuorumHeader } from '../../objects/no-quorum.ts'
 import { shortDuration } from '../../objects/times.ts'
 import type { Exchange, Headers } from '../exchange.ts'

@@ -9,7 +9,7 @@ describe('e2e / no quorum, through followers and guests', function () {
   let cluster: TestCluster
 
   before(async () => {
-    cluster = await upWithFollowers('--guests', '1')
+    cluster = await upWithFollowers('--peers', '4', '--guests', '1')
   })
   after(() => cluster?.purge())
 

@@ -148,6 +148,12 @@ describe('cli / why / sites', function () {
     await says('listenerset/orphan', /^There is no Gateway none in the namespace shop\n/)
   })
 
+  it('a URL that works without a quorum: the site answers, but not all is well', async () => {
+    const url = new URL(`http://shop.example.test:${ports.plain}/apiary`)
+    const ask = () => urlLines(cluster.client, url, [''], () => Promise.resolve(['127.0.0.1']), () => true)
+    await saysSoon(ask, /^The site answers, also without a quorum\.$/m)
+  })
+
   it('a URL that works: every link, and that all is well', async () => {
     deepEqual((await visited(`http://shop.example.test:${ports.plain}/apiary`, /All is well/)).split('\n'), [
       'ok  shop.example.test leads to 127.0.0.1.',
