@@ -10,12 +10,12 @@ import type { StoppablePod } from '../../kubelet/pod/shutdown.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { hasOtherNode, isReplaceable } from '../../objects/pods/shutdown.ts'
-import { stayingPods } from '../../objects/pods/staying.ts'
 import { taintNotReady } from '../../objects/pods/tolerations.ts'
 import { isUniquePod } from '../../objects/unique-pods.ts'
 import { claimsOf } from '../../objects/volumes/claims.ts'
 import { handOverMs, lastRequestsMs, replacementMs, shutdownLookMs, stageSeconds, stageSlackMs } from './limits.ts'
 import { isNeeded, type Stage, stageOf, stages } from './plan.ts'
+import { stayingPods } from './staying.ts'
 
 export interface SequenceDeps {
   readonly clock: Clock

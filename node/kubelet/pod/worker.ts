@@ -308,10 +308,8 @@ export class PodWorker implements StoppablePod {
     this.#report(view, plan)
     const acted = await this.#act(view, plan)
     this.#busy = acted || plan.actions.length > 0
-    if (acted) {
-      this.#dirty = true
-      return
-    }
+    this.#dirty ||= acted
+    if (acted) return
     const { end } = plan
     if (end !== undefined && !this.#isFreed) {
       // The disk first: a driver of devices may hang, or be away because that is full.

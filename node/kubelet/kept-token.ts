@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { expecting, ifMissing } from '../../platform/failures.ts'
+import { expecting, ifMissing } from '../platform/failures.ts'
 
 /** The file for the token at this path of this volume. */
 export function keptTokenFile(podDirectory: string, volume: string, path: string): string {

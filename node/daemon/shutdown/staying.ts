@@ -1,10 +1,10 @@
 // Which Pods are not handed to other machines when theirs shuts down. A Pod that was deleted needs a quorum to be made
 // anew; one that stays starts after the boot even if no other machine is there. Pure.
-import type { Node, Pod } from '../generated/core-v1.ts'
-import { lonePublicMachine } from '../volumes/fencing.ts'
-import { isPodActive } from './lifecycle.ts'
-import { projectLabel } from './projects.ts'
-import { isTied } from './tie.ts'
+import type { Node, Pod } from '../../objects/generated/core-v1.ts'
+import { lonePublicMachine } from '../../objects/volumes/fencing.ts'
+import { isPodActive } from '../../objects/pods/lifecycle.ts'
+import { projectLabel } from '../../objects/pods/projects.ts'
+import { isTied } from '../../objects/pods/tie.ts'
 
 function applicationOf({ metadata }: Pod): string | undefined {
   const name = metadata.labels?.[projectLabel]
