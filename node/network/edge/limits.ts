@@ -3,9 +3,9 @@
 /** A replaced process finishes open requests, downloads and WebSockets for this long; then it closes them. */
 export const drainMostMs = 1_800_000
 /** How often the daemon asks the process whether it is alive. */
-export const pingEveryMs = 2_000
-/** After this many unanswered pings it is killed and started again. Time spent waiting for a CPU does not count. */
-export const missedPingsMost = 5
+export const pingEveryMs = 5_000
+/** After this long without an answer it is killed and started again. Time spent waiting for a CPU does not count. */
+export const silentMostMs = 8_000
 /** A new process that does not open its socket in this time is killed. */
 export const startMostMs = 60_000
 /** How often the daemon looks for that socket. */

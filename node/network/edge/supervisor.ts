@@ -17,7 +17,7 @@ import type { IngressProxy, IngressReport } from '../ingress/host.ts'
 import { dnsAnswers, edgeFailures } from '../metrics.ts'
 import { currentPid, edgeTitle, errorFileIn, socketOf } from './files.ts'
 import {
-  lastWordsChars, missedPingsMost, pingEveryMs, restartBackOff, startMostMs, startPollMs, steadyMs,
+  lastWordsChars, pingEveryMs, restartBackOff, silentMostMs, startMostMs, startPollMs, steadyMs,
 } from './limits.ts'
 import { type EdgeOrder, type EdgeReport, type EdgeSettings, type Hello, type Pong, receive, send } from './messages.ts'
 
@@ -34,7 +34,7 @@ interface Connection {
   readonly socket: Socket
   /** It is of this daemon's build, and so can read its tables. */
   takesTables: boolean
-  missedPings: number
+  silentMs: number
   successor?: number | undefined
 }
 
@@ -136,7 +136,7 @@ export class EdgeSupervisor {
       connection = await this.#connectToNew(connection.successor)
       await this.#converse(connection)
     }
-    if (connection.missedPings >= missedPingsMost) throw await this.#failure('it did not answer')
+    if (connection.silentMs >= silentMostMs) throw await this.#failure('it did not answer')
     if (!connection.takesTables) throw await this.#failure('it started no successor')
     // One that is still there has asked to be replaced.
     if (!isEdge(connection.pid)) throw await this.#failure('it ended')
@@ -153,7 +153,7 @@ export class EdgeSupervisor {
   /** Undefined if the process does not listen. */
   async #connect(pid: number): Promise<Connection | undefined> {
     const socket = connect(socketOf(this.#directory, pid))
-    const connected = (): Connection => ({ pid, socket, takesTables: false, missedPings: 0 })
+    const connected = (): Connection => ({ pid, socket, takesTables: false, silentMs: 0 })
     return once(socket, 'connect').then(connected, expecting(['ENOENT', 'ECONNREFUSED', 'ECONNRESET'], undefined))
   }
 
@@ -186,21 +186,21 @@ export class EdgeSupervisor {
     this.#connection = undefined
   }
 
-  /** Pings are counted, not time: a daemon that was stopped for a while must not blame the process. */
+  /** Silence is counted by pings, not by the clock: a daemon that was paused must not blame the process. */
   #ping(connection: Connection): Timer {
     const { pid, socket } = connection
     let waitedMs = processorWaitMs(pid)
     return every(this.#deps.clock, pingEveryMs, () => {
-      if (connection.missedPings >= missedPingsMost && isEdge(pid)) return killProcess(pid)
+      if (connection.silentMs >= silentMostMs && isEdge(pid)) return killProcess(pid)
       const beforeMs = waitedMs
       waitedMs = processorWaitMs(pid)
-      connection.missedPings += Math.max(0, 1 - (waitedMs - beforeMs) / pingEveryMs)
+      connection.silentMs += Math.max(0, pingEveryMs - (waitedMs - beforeMs))
       send(socket, { kind: 'ping' })
     })
   }
 
   #hear(connection: Connection, report: EdgeReport): void {
-    connection.missedPings = 0
+    connection.silentMs = 0
     switch (report.kind) {
       case 'hello':
         return this.#greet(connection, report)

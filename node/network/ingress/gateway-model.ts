@@ -65,7 +65,7 @@ export function gatewayParts(input: GatewayInput): GatewayParts | undefined {
   const { httpRoutes, otherRoutes = [], policies = [], claims } = input
   const listeners = viewListeners({ ...input, classes: input.gatewayClasses })
   if (listeners.length === 0) return undefined
-  // The proxy's thread finds out what is no pattern.
+  // The proxy finds out what is no pattern.
   const views = viewRoutes([...httpRoutes, ...otherRoutes], { ...input, listeners, isPattern: () => true })
   const routes = claims === undefined ? views : views.map((view) => withoutTaken(view, claims))
   const targets = new Targets(input, indexPolicies(policies, input))

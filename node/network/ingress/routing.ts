@@ -69,7 +69,7 @@ export interface StreamRoute extends AddressLists {
   readonly shares: readonly { readonly weight: number; readonly target?: Target }[]
 }
 
-/** All that the proxy needs to know; plain data, it travels between threads. */
+/** All that the proxy needs to know; plain data, it travels between processes. */
 export interface RouteTable {
   /** Of two routes for the same host and path the first wins. */
   readonly routes: readonly Route[]

@@ -1,4 +1,4 @@
-// What the annotations of its Ingress add to a route, as plain data that travels between threads, with Secrets and Services looked up.
+// What the annotations of its Ingress add to a route, as plain data that travels between processes, with Secrets and Services looked up.
 import type { Canary, ExternalAuth, RequestSettings } from '../../../objects/ingress/settings.ts'
 import type { Target } from '../types.ts'
 
