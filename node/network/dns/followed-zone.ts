@@ -1,5 +1,6 @@
 // Follows what the cluster's zone is answered from, in this peer's copy of the objects, and makes news of it for the
 // DNS server. Most endpoints are in no answer, since their Service has an address of its own: they are left out.
+import { isolated } from '../../base/exceptions.ts'
 import type { MembershipView } from '../../base/views.ts'
 import { together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
@@ -90,7 +91,7 @@ export class FollowedZone {
     const { cache } = informers.of(namespaces)
     return {
       isWhole: false,
-      entries: [...keys].map((key) => this.#entryOf(key)),
+      entries: [...keys].flatMap((item) => isolated({ loop: 'dns', item }, () => [this.#entryOf(item)], [])),
       namespaces: new Map([...names].map((name) => [name, cache.get(name) !== undefined])),
       suspension: suspension([...membership.members()], this.#self),
     }

@@ -1,4 +1,5 @@
 // The DNS server's copy of the cluster's zone, kept up to date by the daemon's news. Pure.
+import { isolated } from '../../base/exceptions.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
@@ -55,7 +56,7 @@ export class ZoneCopy implements ZoneView {
       if (exists) this.#namespaces.add(name)
       else this.#namespaces.delete(name)
     }
-    for (const entry of entries) this.#put(entry)
+    for (const entry of entries) isolated({ loop: 'dns', item: entry.name }, () => this.#put(entry), undefined)
   }
 
   service(namespace: string, name: string): Service | undefined {

@@ -4,6 +4,7 @@ import type { ChildProcess } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
+import { exceptionMessage, onException } from '../../base/exceptions.ts'
 import type { Program } from '../../platform/detached/program.ts'
 import { avoidOomKiller } from '../../platform/priority.ts'
 import { settle } from '../../platform/tuning/settling.ts'
@@ -58,6 +59,7 @@ export class Edge {
     createServer((socket) => this.#attach(socket)).listen(path, () => {
       if (process.send === undefined) this.#becomeCurrent()
       // A fault in one connection must not end all others, and without a daemon nobody could start this process again.
+      onException(({ error }) => this.#logFault(error))
       process.on('uncaughtException', (error) => this.#logFault(error))
       this.#detach()
       settle()
@@ -125,7 +127,7 @@ export class Edge {
 
   #replaceBy(program: Program): void {
     this.#successor = startSuccessor(program, this.#listeners)
-    this.#successor.on('error', (error) => this.#logFault(error))
+    this.#successor.on('error', (error) => this.#telemetry.logger.warn('the handover of the ports failed', { error }))
     this.#successor.once('disconnect', () => this.#check())
     this.#report(this.#telemetry.take())
     this.#report({ kind: 'successor', pid: this.#successor.pid })
@@ -168,6 +170,6 @@ export class Edge {
   }
 
   #logFault(error: unknown): void {
-    this.#telemetry.logger.error('an error that nobody handled in the edge process', { error })
+    this.#telemetry.logger.error(exceptionMessage, { error })
   }
 }

@@ -4,6 +4,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Program } from '../../platform/detached/program.ts'
 import type { Inherit, Listener, Listeners } from '../listeners.ts'
+import { inheritMostMs } from './limits.ts'
 
 /** Starts the successor, and gives it the sockets that it asks for. This process goes on accepting at them too. */
 export function startSuccessor({ executable, args, environment }: Program, listeners: Listeners): ChildProcess {
@@ -22,7 +23,12 @@ export function inheritFromParent(): Inherit {
   })
   return (name) => new Promise((resolve) => {
     if (!process.connected) return resolve(undefined)
-    waiting.set(name, resolve)
+    // The daemon watches only the successor now, and would not notice that the parent hangs.
+    const timer = setTimeout(() => process.exit(1), inheritMostMs)
+    waiting.set(name, (listener) => {
+      clearTimeout(timer)
+      resolve(listener)
+    })
     process.send?.(name)
   })
 }

@@ -8,7 +8,9 @@ export const pingEveryMs = 5_000
 export const silentMostMs = 8_000
 /** A new process that does not open its socket in this time is killed. */
 export const startMostMs = 60_000
-/** How often the daemon looks for that socket. */
+/** A successor that gets no answer about a socket in this time ends, and the daemon checks the old process again. */
+export const inheritMostMs = 15_000
+/** How often the daemon looks for the socket of a new process. */
 export const startPollMs = 20
 /** The back-off for a process that ends again and again. The first restart does not wait. */
 export const restartBackOff = { firstMs: 250, maxMs: 8_000 } as const

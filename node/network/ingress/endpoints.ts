@@ -1,5 +1,6 @@
 // Endpoints change far more often than routes, so the proxy is told of them Service by Service, without a new table. This is what it is
 // told, and how that takes the place of the backends in its table. Pure.
+import { isolated } from '../../base/exceptions.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import { type Backend, type ServingInput, servingBackends } from '../proxy/model.ts'
 import type { Share } from './gateway-table.ts'
@@ -13,7 +14,10 @@ export type EndpointNews = ReadonlyMap<string, ReadonlyMap<string, readonly Back
 export function endpointNews(keys: Iterable<string>, serviceOf: (key: string) => Service | undefined, input: ServingInput): EndpointNews {
   const portsOf = (service: Service | undefined): ReadonlyMap<string, readonly Backend[]> =>
     new Map(service?.spec?.ports?.map((port) => [port.name ?? '', servingBackends(service, port, input)]))
-  return new Map([...keys].map((key) => [key, portsOf(serviceOf(key))]))
+  return new Map([...keys].map((key) => {
+    const object = serviceOf(key)
+    return [key, isolated({ loop: 'ingress', object }, () => portsOf(object), new Map())]
+  }))
 }
 
 /** `address:port`. */

@@ -2,6 +2,7 @@
 // each new table and changed endpoints to the proxy. That starts with the first Ingress or Gateway of its class, so that a cluster without
 // one pays nothing. It decides nothing itself: model.ts and gateway-model.ts make the table.
 import type { Clock, Timer } from '../../base/clock.ts'
+import { ExceptionRetries, isolated } from '../../base/exceptions.ts'
 import { Gathering } from '../../base/gathering.ts'
 import type { PortRange } from '../../base/cluster-network.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -30,6 +31,7 @@ import { Surroundings } from '../proxy/surroundings.ts'
 import { type Narrowing, Selection } from '../selection.ts'
 import { endpointNews } from './endpoints.ts'
 import { gatewayParts } from './gateway-model.ts'
+import { isolatedTable } from './isolated-table.ts'
 import { routeTable } from './model.ts'
 import type { CertificateOrigin, RouteTable, ServedCertificate } from './routing.ts'
 import type { IngressPorts } from './doors.ts'
@@ -68,6 +70,7 @@ export class Ingress {
   /** Whether any table so far had something to serve. */
   #isWanted = false
   #retry: Timer | undefined
+  readonly #exceptions: ExceptionRetries
   readonly #gathering: Gathering
   readonly #gatewayObjects: GatewayObjects
   /** The certificates that the proxy has; undefined if it is new. */
@@ -98,6 +101,7 @@ export class Ingress {
     this.#deps = deps
     this.#self = self
     this.#ports = ports
+    this.#exceptions = new ExceptionRetries(deps.clock)
     const own = deps.informers.of(ingresses).cache
     this.#gatewayObjects = new GatewayObjects(deps.informers)
     this.#gathering = new Gathering(deps.clock, () => own.size + this.#gatewayObjects.routeCount, () => this.#tableIsDue())
@@ -141,6 +145,7 @@ export class Ingress {
 
   async stop(): Promise<void> {
     this.#stopped = true
+    this.#exceptions.cancel()
     this.#retry?.cancel()
     for (const end of this.#endings.splice(0)) end()
     await this.#namedSecrets.stop()
@@ -180,7 +185,9 @@ export class Ingress {
   #tellTable(): boolean {
     // The proxy may be serving from an earlier daemon's table, which a partial one must not replace.
     if (this.#served === undefined && !(this.#isSynced && this.#gatewayObjects.hasSynced)) return false
-    const table = this.#table()
+    const build = (): RouteTable | undefined => isolated({ loop: 'ingress' }, () => this.#table(), undefined)
+    const table = this.#exceptions.attempt('table', build, () => this.#claimsChanged())
+    if (table === undefined) return false
     const named = [...this.#secrets.keys()].flatMap(watchOf)
     const listed = this.#namedSecrets.need(named, this.#secretsWaitMs())
     if (listed !== undefined) {
@@ -289,18 +296,22 @@ export class Ingress {
     this.#services.forget()
     if (this.#claims === undefined) this.#secrets.forget()
     const world = { ...this.#surroundings.now(), service: this.#services.get, secret: this.#secrets.get } as const
-    const wanted = {
+    const all = {
       nodePorts: this.#deps.nodePorts,
       ingresses: informers.of(ingresses).cache.list(),
       ingressClasses: informers.of(ingressClasses).cache.list(),
       ...this.#gatewayObjects.snapshot(),
     } as const
-    const claims = (this.#claims ??= hostClaims({ ...wanted, secret: world.secret }))
-    const acme = acmeServing({ ...wanted, secret: world.secret, claims })
-    const table = routeTable({ ...world, claims, acme, ingresses: wanted.ingresses, classes: wanted.ingressClasses })
-    const parts = gatewayParts({ ...world, ...wanted, claims })
-    const certificates = ownCertificates([...table.certificates, ...acme.certificates, ...parts?.certificates ?? []], claims)
-    const ofGateways = parts === undefined ? {} : { gateways: parts.gateways, streams: [...table.streams ?? [], ...parts.streams] }
-    return { ...table, certificates, challenges: acme.challenges, secured: acme.secured, ...ofGateways }
+    return isolatedTable(all, (some) => {
+      const wanted = { ...all, ...some }
+      const claimsNow = (): HostClaims => hostClaims({ ...wanted, secret: world.secret })
+      const claims = some === all ? (this.#claims ??= claimsNow()) : claimsNow()
+      const acme = acmeServing({ ...wanted, secret: world.secret, claims })
+      const table = routeTable({ ...world, claims, acme, ingresses: wanted.ingresses, classes: wanted.ingressClasses })
+      const parts = gatewayParts({ ...world, ...wanted, claims })
+      const certificates = ownCertificates([...table.certificates, ...acme.certificates, ...parts?.certificates ?? []], claims)
+      const ofGateways = parts === undefined ? {} : { gateways: parts.gateways, streams: [...table.streams ?? [], ...parts.streams] }
+      return { ...table, certificates, challenges: acme.challenges, secured: acme.secured, ...ofGateways }
+    })
   }
 }

@@ -35,7 +35,8 @@ describe('network / dns / zone copy', () => {
   it('answers the same by changes as by the whole zone, and forgets what is gone', async () => {
     const api = new FakeApi()
     const informers = new Informers({ client: createClient(api), clock: api.clock, logger: silentLogger })
-    const zone = new FollowedZone({ informers, membership: { members: () => [], onChange: () => () => undefined } }, 'a')
+    const membership = { members: () => [], onChange: () => () => undefined }
+    const zone = new FollowedZone({ informers, membership }, 'a')
     const [byChanges, byWhole] = [new ZoneCopy('a', 'cluster.local'), new ZoneCopy('a', 'cluster.local')]
     const bothAnswer = async (...expected: readonly unknown[]): Promise<void> => {
       await settle(12)

@@ -1,6 +1,8 @@
 // Headers by which a client could pose as the proxy reach no backend, however they are spelt.
 import { deepEqual } from 'node:assert/strict'
-import { type HeaderEdits, pairsOf, requestFields, requestHeaders } from '../../../../node/network/ingress/forwarding.ts'
+import {
+  type HeaderEdits, pairsOf, requestFields, requestHeaders,
+} from '../../../../node/network/ingress/forwarding.ts'
 
 const client = { address: '192.0.2.1', isEncrypted: false, host: 'app.example.org', port: 80 }
 
