@@ -49,6 +49,7 @@ async function hunt(hunts: readonly Hunt[], budgetMs: number): Promise<Omit<Catc
   const { stormOptions } = await import('../../sim/storm/options.ts')
   const { runStorm } = await import('../../sim/storm/storm.ts')
   const { runLoops } = await import('../../sim/loops/run.ts')
+  const { outageLoops } = await import('../../sim/loops/outages.ts')
   const { settle } = await import('../../sim/settle.ts')
   const attempts = function* (): Generator<readonly [by: string, run: () => Error | undefined | Promise<Error | undefined>]> {
     for (const one of hunts) {
@@ -59,9 +60,10 @@ async function hunt(hunts: readonly Hunt[], budgetMs: number): Promise<Omit<Catc
           const seed = options.seed + 1000 * i
           yield [`scenario '${one.name}' with seed ${seed}`, () => runOnce({ ...options, seed }, createEngine, false).violation]
         }
-      } else if (one.kind === 'loops') {
+      } else if (one.kind === 'loops' || one.kind === 'outages') {
         for (let seed = one.first ?? 1; seed <= one.seeds; seed++) {
-          yield [`control loops of seed ${seed}`, async () => (await runLoops(drawnLoops(seed, undefined, faultyMs), createEngine, false, settle)).violation]
+          const options = one.kind === 'loops' ? drawnLoops(seed, undefined, faultyMs) : outageLoops(seed)
+          yield [`control loops of seed ${seed}`, async () => (await runLoops(options, createEngine, false, settle)).violation]
         }
       } else if (one.kind === 'scripts') {
         for (const script of scripts) yield [`script '${script.name}'`, () => playScript(script)]

@@ -10,6 +10,8 @@ export type Hunt =
   | { readonly kind: 'scenario'; readonly name: string; readonly seeds: number; readonly first?: number }
   /** Control loops on whole clusters of these seeds. */
   | { readonly kind: 'loops'; readonly seeds: number; readonly first?: number }
+  /** The same, with one machine that is away for long. */
+  | { readonly kind: 'outages'; readonly seeds: number; readonly first?: number }
   /** Whole clusters of these seeds. */
   | { readonly kind: 'seeds'; readonly seeds: number }
 

@@ -3,7 +3,7 @@ import type { Hunt, Mutant } from './mutant.ts'
 
 const tie = 'node/objects/pods/tie.ts'
 const fencing = 'node/controllers/persistent-volume/fencing/plan.ts'
-const loopsFrom = (first: number): readonly Hunt[] => [{ kind: 'loops', seeds: 400, first }]
+const outages: readonly Hunt[] = [{ kind: 'outages', seeds: 200 }]
 
 /** The wrong variants of ties. */
 export const tieMutants: readonly Mutant[] = [
@@ -12,14 +12,14 @@ export const tieMutants: readonly Mutant[] = [
     file: tie,
     find: 'return !hasEnded && !(tie.isRevoked && isLeased)',
     replace: 'return !hasEnded && !tie.isRevoked && isLeased',
-    hunts: loopsFrom(1),
+    hunts: outages,
   },
   {
     name: 'a tied Pod is evicted from an unreachable node',
     file: 'node/controllers/node-lifecycle/plan.ts',
     find: 'taint.key !== taintUnreachable || hasOwnLimit(taint)',
     replace: 'true',
-    hunts: loopsFrom(1),
+    hunts: outages,
   },
   {
     name: 'a tied Pod counts as fenced before its kubelet has confirmed that',
@@ -27,13 +27,13 @@ export const tieMutants: readonly Mutant[] = [
     find: 'value: revokedTie(tie)',
     replace: 'value: null',
     also: { file: fencing, find: '!isReachable(node) || fencedPods(node).length > 0', replace: 'false' },
-    hunts: loopsFrom(1),
+    hunts: outages,
   },
   {
     name: 'a tied Pod that was deleted on an unreachable node counts as stopped',
     file: 'node/controllers/persistent-volume/loss.ts',
     find: 'isUnfenced(volume) || users',
     replace: 'users',
-    hunts: loopsFrom(1),
+    hunts: outages,
   },
 ]

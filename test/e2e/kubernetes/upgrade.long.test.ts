@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { linkProgram } from '../../../node/cli/installing/linking.ts'
 import type { Node, Pod } from '../../../node/objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../../node/objects/generated/meta-v1.ts'
+import { isTied } from '../../../node/objects/pods/tie.ts'
 import { levelSettleMs } from '../../../node/peer/limits.ts'
 import { freshHome, TestCluster } from '../../support/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -84,6 +85,7 @@ describe('kubernetes / upgrade from the released build', function () {
     await eventually('the bundle', () => linkProgram(folder), 120_000)
     for (const name of cluster.names) {
       for (const each of cluster.names) equal(await minorAt(each), '32')
+      equal((await cluster.pods('')).some(isTied), false)
       const pid = await eventually(`the daemon of ${name}`, async () => (await cluster.local.pids()).get(name)?.pid)
       process.kill(pid, 'SIGTERM')
       await eventually(`another daemon on ${name}`, async () => ((await cluster.local.pids()).get(name)?.pid ?? pid) !== pid, 20_000)
@@ -102,6 +104,7 @@ describe('kubernetes / upgrade from the released build', function () {
     await eventually('the new rules of view', async () => (await cluster.kubectl.ok(['get', 'clusterrole', 'view', '-o', 'json'])).includes('resourceclaims'), 60_000)
     match(await cluster.kubectl.ok(['get', '--raw', '/apis/resource.k8s.io/v1/deviceclasses']), /DeviceClassList/)
     match(await cluster.kubectl.ok(['get', 'componentstatus', 'scheduler']), /scheduler +Healthy/)
+    await eventually('the Pod with a volume to be tied', async () => (await cluster.pods('')).some(isTied), 60_000)
     await writeAgain(cluster.names[0] ?? '')
     deepEqual(await picture(), atFirst)
   })

@@ -1,6 +1,7 @@
 // Which Pods must be unique, by who controls them and by the access modes of their claims.
 import { deepEqual, equal } from 'node:assert/strict'
-import { isUniquePod } from '../../../node/objects/unique-pods.ts'
+import { grantedTie, tieAnnotation } from '../../../node/objects/pods/tie.ts'
+import { isUniquePod, needsLease } from '../../../node/objects/unique-pods.ts'
 import type { PersistentVolumeClaim, Pod } from '../../../node/objects/generated/core-v1.ts'
 
 const pod = (kind: string | undefined, ...claims: readonly string[]): Pod => ({
@@ -15,6 +16,11 @@ const isUnique = (one: Pod): boolean => isUniquePod(one, (name) => claims[name])
 describe('objects / pods / unique', () => {
   it('those of StatefulSets, and those whose volume has one writer', () => {
     deepEqual([pod('StatefulSet'), pod('ReplicaSet'), pod(undefined), pod('ReplicaSet', 'many'), pod('ReplicaSet', 'many', 'one'), pod(undefined, 'pod')].map(isUnique), [true, false, false, false, true, true])
+  })
+  it('they need a lease unless they are tied', () => {
+    const unique = pod('StatefulSet', 'one')
+    const tied = { ...unique, metadata: { ...unique.metadata, annotations: { [tieAnnotation]: grantedTie(unique) } } }
+    deepEqual([unique, tied, pod('ReplicaSet')].map((one) => needsLease(one, (name) => claims[name])), [true, false, false])
   })
   it('a claim that is not known may have one writer', () => equal(isUnique(pod('ReplicaSet', 'unheard-of')), true))
   it('ephemeral volumes have claims called after the Pod', () => {

@@ -1,6 +1,7 @@
 // Whole control loops under faults: the daemon's controllers and scheduler on every peer, and simulated kubelets.
 import assert from 'node:assert/strict'
 import { createEngine } from '../../../protocol/engine/engine.ts'
+import { outageLoops } from '../../../sim/loops/outages.ts'
 import { runLoops } from '../../../sim/loops/run.ts'
 import { describeOptions, drawnLoops } from '../../../sim/options.ts'
 import { settle } from '../../../sim/settle.ts'
@@ -15,6 +16,12 @@ describe('sim / loops / run', function () {
       const { violation, started } = await runLoops(options, createEngine, false, settle)
       assert.equal(violation, undefined, `seed ${seed}: ${violation?.message}\n${describeOptions(options)}`)
       assert.ok(started >= 4, 'something ran')
+    }
+  })
+  it('on a machine that is cut off for long and reboots, tied Pods keep running and none runs twice', async () => {
+    for (let seed = 1; seed <= 4; seed++) {
+      const { violation } = await runLoops(outageLoops(seed), createEngine, false, settle)
+      assert.equal(violation, undefined, `seed ${seed}: ${violation?.message}`)
     }
   })
   it('a seed replays to the last byte, with and without recording', async () => {
