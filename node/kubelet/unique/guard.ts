@@ -51,7 +51,10 @@ export interface GuardDeps {
 /** Why a container is not there: reason and cause as the API shows them. */
 const noLease: Waiting = { reason: 'NoLease', message: 'the Pod must be unique, and its peer has no lease: it does not hear the leader of a majority' }
 const unclaimed: Waiting = { reason: 'NoLease', message: 'the Pod must be unique, and its claim by this peer is not agreed yet' }
-const predecessorRuns: Waiting = { reason: 'ContainerCreating', message: 'a Pod that was replaced while this peer was away is still being stopped' }
+const predecessorRuns: Waiting = {
+  reason: 'ContainerCreating',
+  message: 'a Pod that was replaced while this peer was away is still being stopped',
+}
 const otherRuns = (peer: string): Waiting => ({ reason: 'NoLease', message: `the Pod must be unique, and the lease of peer ${peer}, which ran it under this Node's name, is not over` })
 
 export class UniqueGuard {
@@ -184,7 +187,7 @@ export class UniqueGuard {
       await client.resource(pods).patch(name, namespace, tiePatch(pod, null), { subresource: 'status' })
     } catch (error) {
       if (isConflict(error) || isNotFound(error)) return
-      this.#deps.logger.warn('the fencing of a Pod could not be confirmed; trying again', { pod: name, namespace, error })
+      this.#deps.logger.warn('the fencing of a Pod could not be confirmed; trying again', { uid, error })
     }
   }
 
@@ -200,7 +203,8 @@ export class UniqueGuard {
   /** A tied Pod that was deleted while this machine was away has run on, and its successor gets the same folder. */
   async #predecessorRuns(podUid: string): Promise<boolean> {
     const node = this.#deps.node()
-    const replaced = node === undefined ? [] : fencedPods(node).filter(({ uid }) => uid !== podUid && !this.#unique.has(uid))
+    if (node === undefined) return false
+    const replaced = fencedPods(node).filter(({ uid }) => uid !== podUid && !this.#unique.has(uid))
     const containers = await Promise.all(replaced.map(({ uid }) => this.#deps.runtime.listContainers(uid)))
     return containers.flat().some(({ state }) => state === 'running')
   }

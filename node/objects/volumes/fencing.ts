@@ -48,11 +48,11 @@ export function oneLineReason(server: string): string {
 
 /** What people are told of a setting that this rule overrides. `override` is how they would write `oneLineSetting`. */
 export function oneLineWarning(server: string, override: string): string {
-  const remedy = `Use \`shoal volume recover\` if it is lost, or set ${override} and lose recent writes when the line drops`
+  const remedy = `Use \`shoal volume recover\` if it is lost, or set ${override} and risk losing recent writes`
   return `has no effect for a volume on ${server}: ${oneLineReason(server)}. ${remedy}`
 }
 
 /** What people are told who go on without a machine. */
 export function cutOffWarning(machine: string): string {
-  return `If ${machine} is only cut off, its Pods may still be writing to their volumes there: switch it off if you can.`
+  return `If ${machine} is only cut off, its Pods may still be writing to their volumes: switch it off if you can.`
 }

@@ -7,7 +7,7 @@ import { lonePublicMachine, oneLineWarning } from '../../../objects/volumes/fenc
 import type { AdmissionWorld } from '../types.ts'
 
 /** The map of texts at this path of the object. */
-export function textsIn(object: JsonObject | undefined, ...path: readonly string[]): { readonly [name: string]: string } {
+export function textsIn(object: JsonObject | undefined, ...path: readonly string[]): Readonly<Record<string, string>> {
   const map = objectIn(object, ...path)
   return Object.fromEntries(Object.keys(map).map((name) => [name, stringIn(map, name)]))
 }

@@ -44,7 +44,7 @@ function asksToBeginEmpty({ storageClass }: Storage): boolean {
   return storageClass?.metadata.annotations?.[onPeerLossAnnotation] === 'recreate'
 }
 
-/** Whether a Pod with these volumes of its machine needs a lease. They come back from copies all together or not at all. */
+/** Whether a Pod with these local volumes needs a lease. They come back from copies all together or not at all. */
 function needFencing(volumes: readonly Storage[], view: FencingView): boolean {
   const mayLeave = ({ claim, volume, storageClass }: Storage): boolean =>
     homeOf(volume) !== view.lonePublicMachine || isOn(oneLineSetting, claim, storageClass)

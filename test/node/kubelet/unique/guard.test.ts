@@ -9,6 +9,7 @@ import { claimAnnotation } from '../../../../node/kubelet/unique/guard.ts'
 import { leaseStartMarginMs, uniqueGraceMs } from '../../../../node/kubelet/limits.ts'
 import { readMachine } from '../../../../node/kubelet/machine.ts'
 import { KubeletBench } from '../../../support/kubelet-bench.ts'
+import { makeClaim, makeUser, makeVolume } from '../../../support/volume-fixtures.ts'
 import { settle } from '../../../support/fake-api.ts'
 
 const path = '/api/v1/namespaces/default/pods'
@@ -169,6 +170,21 @@ describe('kubelet / unique / guard', () => {
     bench.clock.advance(1)
     await settle(10)
     deepEqual(running(), [])
+  })
+
+  it('starts no Pod with a claim while one still runs that was replaced in its absence', async () => {
+    const { metadata: { uid } } = await bench.create('old')
+    await bench.ready('old')
+    const body = { metadata: { annotations: { 'shoal.dev/fenced-pods': `${uid}=10.244.0.2` } } }
+    await bench.api.send({ method: 'PATCH', path: '/api/v1/nodes/n1', body, contentType: 'application/merge-patch+json' })
+    const claim = makeClaim({ volumeName: 'v', accessModes: ['ReadWriteMany'] }, {}, { phase: 'Bound' })
+    bench.api.put('/api/v1/namespaces/default/persistentvolumeclaims', claim)
+    const claimRef = bench.api.get<typeof claim>('/api/v1/namespaces/default/persistentvolumeclaims/data')?.metadata
+    bench.api.put('/api/v1/persistentvolumes', makeVolume('v', { claimRef, hostPath: { path: bench.folder } }))
+    await bench.create('new', { volumes: makeUser('data').spec?.volumes })
+    await bench.until('it waits', 'new', (pod) => JSON.stringify(pod?.status ?? {}).includes('is still being stopped'))
+    await bench.delete('old', 0)
+    await bench.ready('new')
   })
 
   describe('a tied Pod', () => {
