@@ -1,7 +1,7 @@
 // Where a Node is: the address under which other machines reach it, and its zone.
 import { isIn, isPublic } from '../../protocol/paths/endpoints.ts'
 import type { Node } from './generated/core-v1.ts'
-import { holdsState, withoutGuests } from './guest-nodes.ts'
+import { holdsState, isGuestNode, withoutGuests } from './guest-nodes.ts'
 
 /** The first InternalIP of the Node's status; undefined while it has none. */
 export const internalAddress = (node: Node | undefined): string | undefined => node?.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address
@@ -29,6 +29,32 @@ export function strangersTo(address: string, nodes: readonly Node[]): readonly s
 
 /** Whether a Node in the tunnel is reached from the Internet. */
 export const isOnInternet = (node: Node): boolean => outerAddress(node) !== internalAddress(node) && isPublic(outerAddress(node) ?? '')
+
+/** Where a machine stands. */
+export interface Place {
+  readonly name: string | undefined
+  readonly isGuest: boolean
+  readonly isPublic: boolean
+  readonly site: string | undefined
+}
+
+/** The place of a Node. The site that its kubelet has found comes first: people may label one home as several zones. */
+export function placeOf(node: Node): Place {
+  const { name, annotations } = node.metadata
+  const site = annotations?.[zoneAnnotation] ?? zoneOf(node)
+  return { name, site, isGuest: isGuestNode(node), isPublic: isOnInternet(node) }
+}
+
+/**
+ * The name of the only public machine, if all others stand behind one line: they cannot tell its death from the loss
+ * of that line. Guests do not count, since they neither vote nor serve visitors.
+ */
+export function lonePublicMachine(nodes: readonly Node[]): string | undefined {
+  const trusted = nodes.map(placeOf).filter(({ isGuest }) => !isGuest)
+  const [server, ...moreServers] = trusted.filter(({ isPublic }) => isPublic)
+  const sites = new Set(trusted.filter(({ isPublic }) => !isPublic).flatMap(({ site }) => site ?? []))
+  return moreServers.length === 0 && sites.size <= 1 ? server?.name : undefined
+}
 
 /** Followers add their addresses to a list only up to this length: it stands in every Ingress and Gateway, and goes into DNS. */
 const listedAddressesMost = 32

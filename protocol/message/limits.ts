@@ -50,8 +50,7 @@ export const proposalWindow = 512
 /** From this feature level on a cluster may be large: it has followers, entries travel along a tree, and leases are renewed in bulk. */
 export const sizeLevel = 9
 
-/** From this feature level on, every member knows which Pods run without a lease, and keeps them running without a quorum. */
-export const servingLevel = 10
+export { servingLevel } from '../base/levels.ts'
 
 /** From this feature level on the cluster has a time of its own (`protocol/time`), and the agreed time can be set back. */
 export const timeLevel = 8

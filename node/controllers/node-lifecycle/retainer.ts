@@ -1,5 +1,5 @@
 // Writes the marks of retained Pods: sets them while a Node is unreachable, and removes them after its return.
-import { servingLevel } from '../../../protocol/message/limits.ts'
+import { servingLevel } from '../../../protocol/base/levels.ts'
 import type { MemberView } from '../../base/views.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'

@@ -6,7 +6,7 @@ import { controllerOf } from '../../objects/pods/owners.ts'
 import type { Retention } from '../../objects/pods/retention.ts'
 import { isTied } from '../../objects/pods/tie.ts'
 import { taintUnreachable } from '../../objects/pods/tolerations.ts'
-import { placeOf } from '../../objects/volumes/fencing.ts'
+import { placeOf } from '../../objects/node-address.ts'
 import { retainedAfterReturnMs, retainedWhileReadyMs } from '../limits.ts'
 import { taintsAgainstTied } from './plan.ts'
 

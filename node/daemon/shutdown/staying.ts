@@ -1,7 +1,7 @@
 // Which Pods are not handed to other machines when theirs shuts down. A Pod that was deleted needs a quorum to be made
 // anew; one that stays starts after the boot even if no other machine is there. Pure.
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
-import { lonePublicMachine } from '../../objects/volumes/fencing.ts'
+import { lonePublicMachine } from '../../objects/node-address.ts'
 import { isPodActive } from '../../objects/pods/lifecycle.ts'
 import { projectLabel } from '../../objects/pods/projects.ts'
 import { isTied } from '../../objects/pods/tie.ts'

@@ -17,7 +17,7 @@ import { isPodTerminal, podCondition } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { volumeFailed } from '../errors.ts'
 import { resyncMs, syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
-import { tieAnnotation } from '../../objects/pods/tie.ts'
+import { tieOf } from '../../objects/pods/tie.ts'
 import { evictions } from '../metrics.ts'
 import { oneByOne } from '../one-by-one.ts'
 import { probeAttempt } from '../probes/handlers.ts'
@@ -159,11 +159,10 @@ export class PodWorker implements StoppablePod {
     if (grace !== undefined) this.#ending?.shorten(grace)
     if (pod.metadata.deletionTimestamp !== undefined) this.#noStarts.abort()
     // What failed may have been mended with the change.
-    if (!isEqual(before.spec, pod.spec)) return this.retryNow()
+    if (!isEqual(before.spec, pod.spec) || !isEqual(tieOf(before), tieOf(pod))) return this.retryNow()
     const hasGates = (specOf(pod).readinessGates ?? []).length > 0
     // Who adopts it may want it guarded.
     const isAdopted = controllerOf(before.metadata)?.uid !== controllerOf(pod.metadata)?.uid
-    if (before.metadata.annotations?.[tieAnnotation] !== pod.metadata.annotations?.[tieAnnotation]) return this.retryNow()
     // While this peer was away, others may have called the Pod unready: it says at once how it is.
     const ready = [before, pod].map((each) => podCondition(each, 'Ready')?.status)
     if (hasGates || isAdopted || before.metadata.deletionTimestamp !== pod.metadata.deletionTimestamp || ((before.status?.phase !== pod.status?.phase || ready[0] !== ready[1]) && !this.#status.isLast(pod))) this.wake()

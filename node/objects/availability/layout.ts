@@ -2,8 +2,7 @@
 import type { PairStatus } from '../../base/control.ts'
 import type { Node } from '../generated/core-v1.ts'
 import { isGuestNode } from '../guest-nodes.ts'
-import { isOnInternet } from '../node-address.ts'
-import { lonePublicMachine, placeOf } from '../volumes/fencing.ts'
+import { isOnInternet, lonePublicMachine, placeOf } from '../node-address.ts'
 
 /** A machine as the table of peers has it. */
 export interface Member {

@@ -3,7 +3,8 @@ import { objectIn, objectsIn, stringIn } from '../../../objects/access.ts'
 import type { Node } from '../../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../../objects/json.ts'
 import { oneLineSetting } from '../../../objects/volumes/copies/settings.ts'
-import { lonePublicMachine, oneLineWarning } from '../../../objects/volumes/fencing.ts'
+import { lonePublicMachine } from '../../../objects/node-address.ts'
+import { oneLineWarning } from '../../../objects/volumes/fencing.ts'
 import type { AdmissionWorld } from '../types.ts'
 
 /** The map of texts at this path of the object. */

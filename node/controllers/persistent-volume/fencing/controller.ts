@@ -1,6 +1,6 @@
 // Ties Pods to their machine, and has them fenced again when their claims ask to be movable. See plan.ts for what is
 // decided. Keys are claims.
-import { servingLevel } from '../../../../protocol/message/limits.ts'
+import { servingLevel } from '../../../../protocol/base/levels.ts'
 import type { WorkResult } from '../../../base/work-queue.ts'
 import { together } from '../../../client/informer.ts'
 import { keyOf } from '../../../client/object-cache.ts'
@@ -12,7 +12,8 @@ import { fencedPods } from '../../../objects/pods/fence.ts'
 import { tiePatch } from '../../../objects/pods/tie.ts'
 import { isUnreachable } from '../../../objects/pods/tolerations.ts'
 import { claimKeysOf } from '../../../objects/volumes/claims.ts'
-import { lonePublicMachine, placeOf, unfencedAnnotation } from '../../../objects/volumes/fencing.ts'
+import { lonePublicMachine, placeOf } from '../../../objects/node-address.ts'
+import { unfencedAnnotation } from '../../../objects/volumes/fencing.ts'
 import { classNameOf } from '../../../objects/volumes/matching.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../../controller.ts'
 import { featureLevelPollMs } from '../../limits.ts'

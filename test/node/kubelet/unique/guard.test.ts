@@ -177,7 +177,8 @@ describe('kubelet / unique / guard', () => {
     await bench.ready('old')
     const body = { metadata: { annotations: { 'shoal.dev/fenced-pods': `${uid}=10.244.0.2` } } }
     await bench.api.send({ method: 'PATCH', path: '/api/v1/nodes/n1', body, contentType: 'application/merge-patch+json' })
-    const claim = makeClaim({ volumeName: 'v', accessModes: ['ReadWriteMany'] }, {}, { phase: 'Bound' })
+    const annotations = { 'pv.kubernetes.io/bind-completed': 'yes' }
+    const claim = makeClaim({ volumeName: 'v', accessModes: ['ReadWriteMany'] }, { annotations }, { phase: 'Bound' })
     bench.api.put('/api/v1/namespaces/default/persistentvolumeclaims', claim)
     const claimRef = bench.api.get<typeof claim>('/api/v1/namespaces/default/persistentvolumeclaims/data')?.metadata
     bench.api.put('/api/v1/persistentvolumes', makeVolume('v', { claimRef, hostPath: { path: bench.folder } }))

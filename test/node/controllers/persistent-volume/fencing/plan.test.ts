@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { planTie, type Storage } from '../../../../../node/controllers/persistent-volume/fencing/plan.ts'
 import type { Volume } from '../../../../../node/objects/generated/core-v1.ts'
 import { grantedTie, isTied, tieAnnotation } from '../../../../../node/objects/pods/tie.ts'
-import { lonePublicMachine } from '../../../../../node/objects/volumes/fencing.ts'
+import { lonePublicMachine } from '../../../../../node/objects/node-address.ts'
 import {
   atHome, makeClaim, makeClass, makeNode, makeUser, makeVolume, onInternet, onNode,
 } from '../../../../support/volume-fixtures.ts'
