@@ -40,7 +40,8 @@ async function findTrouble(cluster: HollowCluster, client: Client, machines: num
 async function overload(cluster: HollowCluster, busyMs: number): Promise<void> {
   const { leader } = await statusOf(cluster)
   const pid = required((await cluster.peers.local.pids()).get(leader)?.pid, 'the daemon of the leader')
-  const programs = startBusy(busyPerCore * availableParallelism(), busyMs, daemonNice)
+  // Their own time limit is only for a benchmark that is killed: they are to end together.
+  const programs = startBusy(busyPerCore * availableParallelism(), 2 * busyMs, daemonNice)
   try {
     await sleep(busyMs * killShare)
     process.kill(pid, 'SIGKILL')
