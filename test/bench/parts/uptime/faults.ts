@@ -3,6 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { buildImage, busyboxRecipe } from '../../../../node/cli/machines/images.ts'
+import { required } from '../../../../protocol/base/assert.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { shutDown } from '../../../support/shutting-down.ts'
 import { lan } from './layouts.ts'
@@ -162,6 +163,17 @@ export const powerCut: Fault = {
       await serverIsOff.run(site, () => sleep(2_000))
       await meanwhile()
     }),
+}
+
+/** On a LAN both replicas get requests, so this machine serves the site too. */
+export const replicaIsLost: Fault = {
+  name: 'the machine of the second replica is off',
+  run: async (site, meanwhile) => {
+    const box = required((await site.boxesWithReplica())[0], 'a replica on another machine')
+    await site.downtime(() => site.cluster.local.killMachine(box))
+    await meanwhile()
+    await site.cluster.local.startMachine(box)
+  },
 }
 
 /** It stays off until the site serves from a copy on another machine. */

@@ -40,13 +40,13 @@ function inTurn(site: Site, steps: readonly Scenario[]): Scenario {
 }
 
 /** `inner` happens when the cluster has noticed `outer`, and before that is repaired. */
-export function during(site: Site, outer: Fault, inner: Scenario): Scenario {
+function during(site: Site, outer: Fault, inner: Scenario): Scenario {
   const meanwhile = () => sleep(10_000).then(inner.run)
   return { name: `${inner.name} while ${outer.name}`, run: () => outer.run(site, meanwhile) }
 }
 
 /** A further `shoal deploy`. */
-export function deployment(site: Site, name: string, changes: Partial<ProjectOptions>): Scenario {
+function deployment(site: Site, name: string, changes: Partial<ProjectOptions>): Scenario {
   return { name: `a deployment with ${name}`, run: () => site.deploy(changes) }
 }
 
@@ -91,18 +91,20 @@ function withComeBack(site: Site): readonly Scenario[] {
   const failovers = site.layout === lan ? [{ ...lasting(site, faults.serverIsLost), isFailover: true }] : []
   const scenarios = [lasting(site, line, longLineDropSeconds), ...failovers]
   return [
-    deployment(site, 'come_back_after', { comesBack: true }),
+    deployment(site, 'come_back_after', { replicas: 1, comesBack: true }),
     ...scenarios.map((scenario) => ({ ...scenario, name: `${scenario.name}, with come_back_after` })),
   ]
 }
 
 /** The whole benchmark. */
-export const allScenarios = (site: Site, random: Random): readonly Scenario[] => [
-  ...singleFaults(site),
-  deployment(site, 'two replicas', { replicas: 2 }),
-  ...Array.from({ length: sequences }, () => sequence(site, random)),
-  ...withComeBack(site),
-]
+export function allScenarios(site: Site, random: Random): readonly Scenario[] {
+  const drawn = Array.from({ length: sequences }, () => sequence(site, random))
+  const twoReplicas = deployment(site, 'two replicas', { replicas: 2 })
+  // A replica in a home gets no requests from the server, so its loss must cost none.
+  const inHomes = [twoReplicas, ...drawn]
+  const onLan = [...drawn, twoReplicas, lasting(site, faults.replicaIsLost)]
+  return [...singleFaults(site), ...(site.layout === lan ? onLan : inHomes), ...withComeBack(site)]
+}
 
 /** Those of `--quick`. */
 export const sampleScenarios = (site: Site): readonly Scenario[] =>

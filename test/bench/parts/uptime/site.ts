@@ -121,6 +121,12 @@ export class Site {
     this.server = database?.spec?.nodeName ?? this.server
   }
 
+  /** The boxes that run a replica of the web service. */
+  async boxesWithReplica(): Promise<readonly string[]> {
+    const replicas = (await this.#pods()).filter(isOf('web'))
+    return this.boxes.filter((box) => replicas.some(({ spec }) => spec?.nodeName === box))
+  }
+
   /** Waits until the database and a replica of the web service run on the server. */
   async together(): Promise<void> {
     await until(`the project to run on ${this.server}`, async () => {
@@ -144,7 +150,7 @@ export class Site {
     })
   }
 
-  /** Runs `work`, during which the server is off or cut off, and waits until the site serves again. */
+  /** Runs `work`, during which a machine that serves the site is away, and waits until the site serves again. */
   async downtime(work: () => Promise<void>): Promise<void> {
     const fromMs = performance.now()
     await work()
