@@ -463,9 +463,9 @@ class NodeKubelet implements Kubelet {
 
   /** What makes room comes first: on a full disk that which writes must fail. */
   async #housekeep(): Promise<void> {
-    this.instants.sweep()
+    await this.#tidy('snapshots of volumes', () => this.instants.sweep())
     await this.#tidy('folders of deleted volumes', () => this.#reclaimer.makeRoom())
-    this.#reclaimer.look()
+    await this.#tidy('released volumes', () => this.#reclaimer.look())
     await this.#tidy('unused images', () => this.#imageRemoval.look())
     await this.#tidy('folders of Pods that are gone', () => this.#leftovers.removeFolders())
     if (!this.#relist.isEmpty) await this.#tidy('logs', () => rotateLogs(this.#options.podLogDirectory, this.#deps.runtime))
@@ -474,7 +474,7 @@ class NodeKubelet implements Kubelet {
   }
 
   /** Does one part of the housekeeping. What fails keeps no other part from its turn, and has its own again with the next look. */
-  async #tidy(part: string, act: () => Promise<unknown>): Promise<void> {
+  async #tidy(part: string, act: () => Promise<unknown> | void): Promise<void> {
     try {
       await act()
     } catch (error) {

@@ -3,6 +3,7 @@
 // nodes, never two of what must be unique, a tied Pod runs whenever its machine does,
 // and all that the protocol promises. Liveness: when the faults are over, what is
 // wanted runs, and nothing else. It waits for promises, so it is told how to let them run.
+import { onException } from '../../node/base/exceptions.ts'
 import { leaderCompleteness, logMatching } from '../checkers/logs.ts'
 import { boundOnce } from './bindings.ts'
 import { electionSafety } from '../checkers/elections.ts'
@@ -57,11 +58,16 @@ export async function runLoops(options: RunOptions, createEngine: CreateEngine, 
   }, ++lives))
   let violation: Error | undefined
   let recoveredMs = 0
+  const stopListening = onException(({ error }) => {
+    violation ??= error instanceof Error ? error : new TypeError(String(error))
+  })
   try {
     recoveredMs = await phases(cluster, containers, settle)
   } catch (error) {
     if (!(error instanceof Error)) throw error
-    violation = error
+    violation ??= error
+  } finally {
+    stopListening()
   }
   for (const peer of cluster.running()) world.trace.mix(peer.machine.hashNumber)
   return {

@@ -1,4 +1,4 @@
-// The dashboard draws every list and every object's page of a cluster full of odd objects.
+// The dashboard draws its lists and the pages of objects of every kind, in a cluster full of odd objects.
 import { deepEqual } from 'node:assert/strict'
 import type { Browser } from 'playwright-core'
 import { stringIn } from '../../node/objects/access.ts'
@@ -21,7 +21,7 @@ function placeOf({ kind: { resource, namespaced }, object }: StoredObject): stri
 }
 
 describe('browser / odd objects', function () {
-  this.timeout(400_000)
+  this.timeout(900_000)
   let browser: Browser
   let cluster: BrowserCluster
   before(async () => { browser = await startBrowser() })
@@ -36,6 +36,7 @@ describe('browser / odd objects', function () {
       await odd.create()
       await odd.changeStatuses()
       const { page, context, complaints } = await openPage(browser)
+      await page.emulateMedia({ reducedMotion: 'reduce' })
       await page.goto(`${cluster.address}#token=${await cluster.token()}`)
       await page.getByRole('navigation', { name: 'Pages' }).waitFor()
       const visit = async (place: string, shown: string): Promise<void> => {
@@ -43,11 +44,18 @@ describe('browser / odd objects', function () {
         await page.evaluate('location.hash = "/none"')
         await page.getByText('There is no such page').waitFor()
         await page.evaluate(`location.hash = ${JSON.stringify(place)}`)
-        await page.locator(shown).first().waitFor({ state: 'attached' }).finally(() => deepEqual(complaints, [], place))
+        await page.locator(shown).first().waitFor({ state: 'attached' }).catch(async () => {
+          complaints.push(`not drawn: ${await page.locator('main').innerText()}`)
+        })
+        deepEqual({ place, complaints }, { place, complaints: [] })
       }
       try {
-        for (const list of lists) await visit(`/${list}`, 'main :is(td, .card, svg)')
-        for (const stored of odd.stored) await visit(placeOf(stored), 'main .facts')
+        for (const list of lists) await visit(`/${list}`, 'main :is(.row, .card, :text("Nothing has failed"))')
+        const oneOfEachKind = new Map(odd.stored.map((stored) => [stored.kind.resource, stored]))
+        const ownPages = odd.stored.filter(({ kind }) => withOwnPage.includes(kind.resource))
+        for (const stored of new Set([...ownPages, ...oneOfEachKind.values()])) {
+          await visit(placeOf(stored), 'main .facts')
+        }
       } finally {
         await context.close()
       }

@@ -45,7 +45,9 @@ describe('integration / odd objects', function () {
       await runKubelet(client)
       await withControlLoops(api, async (pass) => {
         await pass(90_000)
-        for (const { path } of odd.stored) await api.transport().send({ method: 'DELETE', path }).catch(ifNotFound(null))
+        for (const { path } of odd.stored) {
+          await api.transport().send({ method: 'DELETE', path }).catch(ifNotFound(null))
+        }
         await pass(1_000)
       })
       deepEqual([...stacks(), ...odd.violations], [])

@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildImage, busyboxRecipe, type ImageRecipe } from '../../node/cli/machines/images.ts'
+import { crashesIn, failOnCrashes } from '../support/crashes.ts'
 import { kubectlPath } from '../support/kubectl.ts'
 
 const project = join(import.meta.dirname, '../..')
@@ -18,6 +19,7 @@ function must(file: string, args: readonly string[], input = ''): string {
 
 export class WholeMachines {
   readonly #folder = mkdtempSync(join(tmpdir(), 'shoal-machines-'))
+  readonly #names: string[] = []
 
   /** Starts machines on which nothing is installed yet; their second disk has what `shoal bundle` makes of this checkout. */
   start(...names: readonly string[]): void {
@@ -26,6 +28,7 @@ export class WholeMachines {
     must(join(project, 'shoal'), ['bundle', archive])
     must(script, ['bundle', archive])
     must(script, ['start', ...names])
+    this.#names.push(...names)
   }
 
   /** Starts a machine on whose disk Shoal was installed beforehand, as in an image for many machines, with these images. */
@@ -35,6 +38,7 @@ export class WholeMachines {
     for (const [recipe, archive] of archives) await buildImage(recipe, archive, join(project, '.cache/packages'))
     must(script, ['installed', name, ...archives.values()])
     must(script, ['start', name])
+    this.#names.push(name)
   }
 
   /** Puts the programs of packages of a later release of Debian on the second disk of machines that start after this, in its folder `bin`. */
@@ -46,8 +50,12 @@ export class WholeMachines {
   }
 
   stop(): void {
+    // A machine that the test has switched off has no log to show.
+    const options = { encoding: 'utf8', timeout: 60_000, maxBuffer: 1 << 26 } as const
+    const logs = this.#names.map((name) => spawnSync(script, ['on', name, 'journalctl -u shoal -o cat'], options).stdout)
     must(script, ['stop'])
     rmSync(this.#folder, { recursive: true })
+    failOnCrashes(logs.flatMap(crashesIn))
   }
 
   /** Runs a command on a machine, as root; answers what it printed. */

@@ -2,6 +2,7 @@
 // wait for startup. It restarts nothing: it tells its owner when a verdict changed.
 // Source: Kubernetes concepts, Probes; a container that is not ready may be asked more often than its period says.
 import type { Clock, Timer } from '../../base/clock.ts'
+import { reportException } from '../../base/exceptions.ts'
 import type { Container, Probe } from '../../objects/generated/core-v1.ts'
 import type { Health } from '../view.ts'
 import type { AttemptResult } from './attempts.ts'
@@ -126,7 +127,11 @@ export class Prober {
     const probe = probeOf(running.container, kind)
     if (probe === undefined || running.stopped || (this.#ending && kind !== 'readiness')) return
     const earliestMs = running.startedMs + (probe.initialDelaySeconds ?? 0) * 1000 - this.#deps.clock.wallMs()
-    running.timers.set(kind, this.#deps.clock.after(Math.max(0, delayMs, earliestMs), () => void this.#probe(id, running, kind, probe)))
+    const run = (): void => void this.#probe(id, running, kind, probe).catch((error: unknown) => {
+      reportException({ loop: 'probes', item: running.container.name }, error)
+      if (!running.stopped) this.#schedule(id, running, kind, (probe.periodSeconds ?? 10) * 1000)
+    })
+    running.timers.set(kind, this.#deps.clock.after(Math.max(0, delayMs, earliestMs), run))
   }
 
   async #probe(id: string, running: Running, kind: ProbeKind, probe: Probe): Promise<void> {

@@ -2,6 +2,7 @@
 // removed meanwhile: so each is weighed again and again, and ended once it would be refused.
 import type { Duplex } from 'node:stream'
 import type { Clock, Timer } from '../../base/clock.ts'
+import { reportException } from '../../base/exceptions.ts'
 import { openRequestCheckMs } from '../limits.ts'
 import type { Access, AccessQuestion } from './access.ts'
 
@@ -31,7 +32,14 @@ export class OpenRequests {
   }
 
   async #look(): Promise<void> {
-    for (const [socket, question] of this.#open) if (await this.#deps.access.refusal(question) !== undefined) socket.destroy()
+    for (const [socket, question] of this.#open) {
+      try {
+        if (await this.#deps.access.refusal(question) !== undefined) socket.destroy()
+      } catch (error) {
+        socket.destroy()
+        reportException({ loop: 'open requests' }, error)
+      }
+    }
     this.#timer = this.#open.size === 0 ? undefined : this.#deps.clock.after(openRequestCheckMs, () => void this.#look())
   }
 }

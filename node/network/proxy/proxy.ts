@@ -3,7 +3,7 @@
 // endpoint costs its Service only: nothing on that way goes through all Services, Nodes or members.
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
-import { ExceptionRetries } from '../../base/exceptions.ts'
+import { ExceptionRetries, isolated } from '../../base/exceptions.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Gauge, Histogram, Metrics } from '../../base/metrics.ts'
 import type { MembershipView } from '../../base/views.ts'
@@ -230,7 +230,8 @@ export class Proxy {
   }
 
   #hostPorts(): readonly HostPortRule[] {
-    return this.#pods.cache.list().flatMap((pod) => hostPortsOf(pod))
+    return this.#pods.cache.list()
+      .flatMap((object) => isolated({ loop: 'service proxy', object }, () => hostPortsOf(object), []))
   }
 
   #update(serving: ServingInput, peerPorts: ReadonlyMap<string, string> | undefined): readonly OwnerChange[] {

@@ -57,7 +57,9 @@ describe('e2e / exceptions', () => {
     await ready('other')
     const told = /Internal error in scheduler \(Pod default\/odd\): TypeError: planted in the cycle/
     await eventually('its event', async () => told.test(await cluster.kubectl.ok(['describe', 'pod/odd'])))
-    for (const command of [['why'], ['why', 'pod/odd'], ['doctor']]) match((await cluster.shoal(...command)).stdout, told)
+    for (const command of [['why'], ['why', 'pod/odd'], ['doctor']]) {
+      match((await cluster.shoal(...command)).stdout, told)
+    }
     match((await cluster.shoal('why', 'node/peer-1')).stdout, /planted in a timer/)
     const retried = /shoal_internal_errors_total\{loop="scheduler"\} ([2-9]|\d\d)/
     await eventually('a retry', async () => retried.test(await cluster.kubectl.ok(['get', '--raw', '/metrics'])))

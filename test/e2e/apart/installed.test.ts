@@ -80,6 +80,7 @@ describe('e2e / installed machines', function () {
     const daemon = join(broken, 'shoal/node/daemon.ts')
     rmSync(daemon)
     writeFileSync(daemon, `${readFileSync(join(installed, 'node/daemon.ts'), 'utf8')}\nif (hostname() === '${second}') throw new TypeError('it does not like this machine')\n`)
+    cluster.expectCrashes(/it does not like this machine/)
     await cluster.must('tar', '-cf', join(folder, 'broken.tar'), '-C', broken, '--exclude=shoal/.cache', 'shoal')
     const { status, stdout, stderr } = await upgrade(join(folder, 'broken.tar'))
     equal(status, 1, stdout + stderr)

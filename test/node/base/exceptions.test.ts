@@ -109,7 +109,8 @@ describe('base / exceptions in loops', () => {
     const works = new HandWorks()
     const started: number[] = []
     const termOf = (epoch: number) => ({ start: () => void started.push(epoch), stop: () => Promise.resolve() })
-    await new HeldWork({ works, logger: silentLogger, begin: (epoch) => (epoch > 1 ? termOf(epoch) : bug()) }, 'w').start()
+    const begin = (epoch: number) => (epoch > 1 ? termOf(epoch) : bug())
+    await new HeldWork({ works, logger: silentLogger, begin }, 'w').start()
     await settle()
     works.move(2)
     await settle()
@@ -163,7 +164,8 @@ describe('base / exceptions in the network', () => {
   it('an Ingress that throws closes its host, and other hosts are served', () => {
     const ingress = (name: string, host: string, path: string): Ingress => {
       const paths = [{ path, pathType: 'Prefix', backend: { service: { name } } }]
-      return { metadata: { name, namespace: 'n' }, spec: { ingressClassName: 'own', rules: [{ host, http: { paths } }] } }
+      const rules = [{ host, http: { paths } }]
+      return { metadata: { name, namespace: 'n' }, spec: { ingressClassName: 'own', rules } }
     }
     const ingresses = [ingress('odd', 'a', '/admin'), ingress('wider', 'a', '/'), ingress('good', 'b', '/')]
     const classes = [{ metadata: { name: 'own' }, spec: { controller: 'shoal.dev/ingress' } }]

@@ -86,9 +86,9 @@ export async function runNetwork(client: Client): Promise<number> {
 
 /** The Pod on this Node, without what would make a kubelet mount something or dial an address. */
 function harmless({ metadata, spec, ...rest }: Pod): Pod {
-  const unprobed = { lifecycle: undefined, livenessProbe: undefined, readinessProbe: undefined, startupProbe: undefined }
+  const unprobed = { livenessProbe: undefined, readinessProbe: undefined, startupProbe: undefined }
   const quiet = (container: Container): Container =>
-    ({ ...container, ...unprobed, volumeMounts: undefined, volumeDevices: undefined })
+    ({ ...container, ...unprobed, lifecycle: undefined, volumeMounts: undefined, volumeDevices: undefined })
   const volumes = spec?.volumes?.filter((one) => (one.configMap ?? one.downwardAPI) !== undefined)
   const containers = { containers: spec?.containers.map(quiet) ?? [], initContainers: spec?.initContainers?.map(quiet) }
   return { ...rest, metadata, spec: { ...spec, ...containers, volumes, nodeName: self } }

@@ -32,6 +32,7 @@ export function typeViolations(value: Json | undefined, schema: Schema): readonl
     if (own === undefined) return isPromised(schema.name, field) ? [`${key} is absent`] : []
     const inner = schema.field(field)
     const hasNull = own === null || (['list', 'map'].includes(inner.sort) && Object.values(own).includes(null))
-    return hasNull && !/null|unknown/.test(declarations.get(key) ?? '') ? [`${key} is null`] : typeViolations(own, inner)
+    const allowsNull = /null|unknown/.test(declarations.get(key) ?? '')
+    return hasNull && !allowsNull ? [`${key} is null`] : typeViolations(own, inner)
   })
 }

@@ -40,7 +40,8 @@ const refusesOthers = (object: JsonObject): number =>
   Number(/Quota|LimitRange|AdmissionPolicy/.test(stringIn(object, 'kind')))
 
 function validObjects(): readonly JsonObject[] {
-  const shapes = readShapes().filter(({ subresource, kind }) => subresource === '' && !/Review|^Binding|Widget/.test(kind))
+  const shapes = readShapes()
+    .filter(({ subresource, kind }) => subresource === '' && !/Review|^Binding|Widget/.test(kind))
   const all = [...readObjects(join(import.meta.dirname, 'site.yaml')), ...shapes.map(({ object }) => object)]
   // Events of the comparison name a namespace of their own.
   const local: readonly JsonObject[] = JSON.parse(JSON.stringify(all).replaceAll('compare-event', 'default'))
@@ -84,7 +85,8 @@ export class OddObjects {
       const kind = await this.#kindOf(valid)
       const scope = kind.namespaced ? '/namespaces/default' : ''
       const path = `${rootOf(stringIn(valid, 'apiVersion'))}${scope}/${kind.resource}`
-      const fields = kind.schema.fieldNames.filter((name) => !['apiVersion', 'kind', 'metadata', 'status'].includes(name))
+      const fields = kind.schema.fieldNames
+        .filter((name) => !['apiVersion', 'kind', 'metadata', 'status'].includes(name))
       let body = valid
       for (let change = 0; change < changes; change++) {
         const next = this.#changed(body, kind, this.#random.pick(fields))
