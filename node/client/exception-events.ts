@@ -1,6 +1,5 @@
 // Unexpected exceptions as events, so that they can be seen from every machine.
-import { describeException, exceptionReason } from '../base/exception-words.ts'
-import { onException } from '../base/exceptions.ts'
+import { describeException, exceptionReason, onException } from '../base/exceptions.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { Node } from '../objects/generated/core-v1.ts'
 import { createEventRecorder, type EventRecorderDeps } from './event-recorder.ts'

@@ -2,8 +2,9 @@
 // `shoal doctor`. It is also the last resort for those that no loop caught, in a timer for example.
 import type { Clock } from '../base/clock.ts'
 import { ShoalError } from '../base/errors.ts'
-import { describeException, exceptionShownMs } from '../base/exception-words.ts'
-import { exceptionMessage, isMarkedFatal, onException, reportException } from '../base/exceptions.ts'
+import {
+  describeException, exceptionMessage, exceptionShownMs, isMarkedFatal, onException, reportException,
+} from '../base/exceptions.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Counter } from '../base/metrics.ts'
 

@@ -1,8 +1,7 @@
 // Mocha loads this for every run. Loops confine unexpected exceptions, so a test would not notice one; here each of
 // them fails the run, unless the test has asked for it.
 import { inspect } from 'node:util'
-import { describeException } from '../../node/base/exception-words.ts'
-import { type ExceptionReport, onException } from '../../node/base/exceptions.ts'
+import { describeException, type ExceptionReport, onException } from '../../node/base/exceptions.ts'
 
 const reports: ExceptionReport[] = []
 const unclaimed = new Map<string, string>()

@@ -6,8 +6,7 @@ import { exceptionMessage } from '../../node/base/exceptions.ts'
 import type { LocalCluster } from '../../node/cli/local-cluster.ts'
 import { fatalMessage } from '../../node/telemetry/exception-log.ts'
 
-/** Beginnings of messages: that of the edge process goes on. */
-const messages = [exceptionMessage, fatalMessage].map((message) => `"msg":"${message}`)
+const messages = [exceptionMessage, fatalMessage].map((message) => `"msg":"${message}"`)
 /** Node ends its report of an uncaught exception with its version. */
 const endOfReport = /(^|\| )Node\.js v[\d.]+$/
 const reportLines = 30

@@ -1,5 +1,5 @@
 // The objects on which a daemon's loop has recently thrown an unexpected exception, from their events. Pure.
-import { exceptionReason, exceptionRemedy, exceptionShownMs, oneLine } from '../../base/exception-words.ts'
+import { exceptionReason, exceptionRemedy, exceptionShownMs, oneLine } from '../../base/exceptions.ts'
 import type { Event } from '../generated/core-v1.ts'
 import { type Answer, broken, type Cause, hasLasted, type Subject } from './answer.ts'
 import { type Item, type Kind, kinds } from './kinds.ts'
