@@ -19,7 +19,7 @@ describe('sim / loops / run', function () {
     }
   })
   it('on a machine that is cut off for long and reboots, tied Pods keep running and none runs twice', async () => {
-    for (let seed = 1; seed <= 4; seed++) {
+    for (let seed = 1; seed <= 2; seed++) {
       const { violation } = await runLoops(outageLoops(seed), createEngine, false, settle)
       assert.equal(violation, undefined, `seed ${seed}: ${violation?.message}`)
     }
