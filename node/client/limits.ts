@@ -99,3 +99,6 @@ export const keptUnaskedMinutes = 5
 
 /** The same for single objects of no namespace: they have no secrets, and a RuntimeClass is only read when a Pod starts. */
 export const keptUnaskedClusterWideMinutes = 24 * 60
+
+/** After a start without a quorum, the other kubelets get this long to report before their endpoints count equally. */
+export const ownPreferredAfterQuorumMs = 20_000

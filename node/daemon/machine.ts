@@ -13,6 +13,7 @@ import { createEventRecorder } from '../client/event-recorder.ts'
 import { exceptionEvents } from '../client/exception-events.ts'
 import type { Informers } from '../client/informers.ts'
 import { LocalInformers } from '../client/local/local-informers.ts'
+import { loneStart } from '../client/local/lone-start.ts'
 import { nodes as nodeType, persistentVolumes, services as serviceType } from '../client/resource-types.ts'
 import { clusterNetworks } from '../objects/services/cluster-networks.ts'
 import { keepDirect } from '../platform/outside/route.ts'
@@ -120,10 +121,13 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
   const dnsAddress = dnsAddressOf(services)
   const networkLogger = logger.child('network')
   const localReporter = new LocalReporter(volatileDirectory, logger.child('kubelet'))
+  const localInformers = new LocalInformers(informers, localReporter.reports, name)
+  // Only a full peer has waited for a quorum by now.
+  if (role === 'peer' && !peer.agreed.quorum()) await run(loneStart(localInformers, peer.lease))
   const network = await run(
     new Network(
       {
-        informers: new LocalInformers(informers, localReporter.reports, name),
+        informers: localInformers,
         membership: peer.members, clock, metrics, logger: networkLogger, backend: location.backend(), nodePorts,
         events: createEventRecorder({ client: api.events, clock, random, metrics, logger: networkLogger }, 'ingress', name),
         isTrustedMember: () => !peer.removed() && peer.peers().some((record) => record.name === name && isTrusted(record)),

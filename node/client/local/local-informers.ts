@@ -12,7 +12,7 @@ import { endpointSlices, nodes, pods, type ResourceType, services } from '../res
 import { slicesByService } from '../slices-by-service.ts'
 import type { ApiObject } from '../types.ts'
 import { DerivedInformer } from './derived-informer.ts'
-import { localPod, localSlices, selects } from './plan.ts'
+import { localPod, localSlices, selects, withNodeHints } from './plan.ts'
 import type { PodReports } from './pod-reports.ts'
 
 const byUid = 'uid'
@@ -32,6 +32,7 @@ export class LocalInformers extends Informers {
   readonly #pods: DerivedInformer<Pod>
   readonly #slices: DerivedInformer<EndpointSlice>
   readonly #slicesOf: (service: string) => readonly EndpointSlice[]
+  #prefersOwn = false
 
   constructor(stored: Informers, reports: PodReports, self: string) {
     super(stored.deps, stored.options)
@@ -71,6 +72,12 @@ export class LocalInformers extends Informers {
     return this.#stored.whenSynced(signal)
   }
 
+  /** While it is set, a Service that has a ready endpoint on this machine leads only to this machine. */
+  preferOwn(prefersOwn: boolean): void {
+    this.#prefersOwn = prefersOwn
+    for (const key of this.#services.cache.keys()) this.#showSlices(key)
+  }
+
   #derive<T extends ApiObject>(source: Informer<T>): DerivedInformer<T> {
     const derived = new DerivedInformer(this.deps, source)
     this.#derived.set(source, derived)
@@ -99,7 +106,7 @@ export class LocalInformers extends Informers {
     const wanted = service === undefined ? stored : localSlices(service, stored, reported, this.#node())
     const changes = new Map<string, EndpointSlice | undefined>()
     for (const slice of this.#slicesOf(serviceKey)) changes.set(keyOf(slice), undefined)
-    for (const slice of wanted) changes.set(keyOf(slice), slice)
+    for (const slice of wanted) changes.set(keyOf(slice), this.#prefersOwn ? withNodeHints(slice) : slice)
     this.#slices.show(changes)
   }
 }

@@ -67,3 +67,12 @@ function slicesOfPods(service: Service, pods: readonly Pod[], node: Node | undef
     endpoints: [endpointOf(address, () => node, trafficDistributionOf(service))],
   })))
 }
+
+/** The slice as with `PreferSameNode`. Hints leave open connections, DNS and load balancer addresses alone. */
+export function withNodeHints(slice: EndpointSlice): EndpointSlice {
+  const endpoints = endpointsIn(slice).map((endpoint) => ({
+    ...endpoint,
+    hints: { forNodes: [{ name: endpoint.nodeName ?? '' }], ...endpoint.hints },
+  }))
+  return { ...slice, endpoints }
+}

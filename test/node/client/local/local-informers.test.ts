@@ -3,7 +3,9 @@ import { deepEqual } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { Informers } from '../../../../node/client/informers.ts'
+import { ownPreferredAfterQuorumMs } from '../../../../node/client/limits.ts'
 import { LocalInformers } from '../../../../node/client/local/local-informers.ts'
+import { loneStart } from '../../../../node/client/local/lone-start.ts'
 import { PodReports } from '../../../../node/client/local/pod-reports.ts'
 import { endpointSlices, nodes, pods, services } from '../../../../node/client/resource-types.ts'
 import { slicesByService } from '../../../../node/client/slices-by-service.ts'
@@ -12,6 +14,7 @@ import type { Pod, Service } from '../../../../node/objects/generated/core-v1.ts
 import { retainedAnnotation, retainedValue } from '../../../../node/objects/pods/retention.ts'
 import { managerLabel, projectLabel } from '../../../../node/objects/pods/projects.ts'
 import { endpointsIn, managedBy, managedByLabel, serviceNameLabel } from '../../../../node/objects/services/endpoints.ts'
+import { HandLease } from '../../../support/control-plane.ts'
 import { FakeApi } from '../../../support/fake-api.ts'
 
 const own = 'spec.nodeName=n1'
@@ -25,7 +28,8 @@ const [old, current, remote] = ['10.244.0.2', '10.244.0.9', '10.244.1.2']
 
 describe('client / local informers', () => {
   let stored: Informers
-  let local: Informers
+  let api: FakeApi
+  let local: LocalInformers
   let reports: PodReports
   let version = 1
 
@@ -55,7 +59,7 @@ describe('client / local informers', () => {
   const podAddresses = () => local.of(pods, own).cache.list().map(({ status }) => status?.podIP)
 
   beforeEach(() => {
-    const api = new FakeApi()
+    api = new FakeApi()
     stored = new Informers({ client: createClient(api), clock: api.clock, logger: silentLogger })
     reports = new PodReports()
     storeSlice(true)
@@ -119,6 +123,20 @@ describe('client / local informers', () => {
     stored.of(nodes).assume({ metadata: { name: 'n1', resourceVersion: '1', labels: zone } })
     const hints = local.of(endpointSlices).cache.list().flatMap(endpointsIn).flatMap((endpoint) => endpoint.hints ?? [])
     deepEqual(hints, [{ forZones: [{ name: 'home' }] }])
+  })
+
+  it('after a start without a quorum, own ready endpoints come first until a while after its return', async () => {
+    const lease = new HandLease()
+    await loneStart(local, lease).start()
+    lease.set(0)
+    report('False')
+    deepEqual(backends(), [remote])
+    report('True')
+    api.clock.advance(ownPreferredAfterQuorumMs)
+    lease.set(Number.MAX_SAFE_INTEGER)
+    deepEqual(backends(), [current])
+    api.clock.advance(ownPreferredAfterQuorumMs)
+    deepEqual(backends(), [current, remote])
   })
 
   it('follows the stored labels', () => {
