@@ -18,7 +18,7 @@ export interface GatewayInput extends ServingInput, Omit<GatewayWorld, 'classes'
   readonly gatewayClasses: readonly GatewayClass[]
   readonly httpRoutes: readonly HttpRoute[]
   /** Routes of the other kinds. */
-  readonly otherRoutes?: readonly AnyRoute[]
+  readonly otherRoutes?: readonly AnyRoute[] | undefined
   readonly policies?: readonly BackendTlsPolicy[]
   /** Who has which host; undefined: nobody keeps any from others. */
   readonly claims?: HostClaims

@@ -9,6 +9,7 @@ import type { Client } from '../../../../node/client/client.ts'
 import { nodes, persistentVolumes, pods } from '../../../../node/client/resource-types.ts'
 import type { Node, Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { newestCopy } from '../../../../node/objects/volumes/copies/copies.ts'
+import { isUnfenced } from '../../../../node/objects/volumes/fencing.ts'
 import { freshHome, run, TestCluster } from '../../../support/cluster.ts'
 import { postgresAndNodeImage } from '../../../support/postgres-image.ts'
 import { isServing, secondsUntil } from '../../cluster.ts'
@@ -111,7 +112,9 @@ export class Site {
     if (!this.#options.comesBack) return
     await until('a copy of the volume', async () => {
       const { items } = await this.#client.resource(persistentVolumes).list()
-      return items.some((volume) => newestCopy(volume) !== undefined)
+      const copied = items.find((volume) => newestCopy(volume) !== undefined)
+      // On a LAN it is to fail over, for which its Pod must be fenced.
+      return copied !== undefined && !(this.layout === lan && isUnfenced(copied))
     })
   }
 
