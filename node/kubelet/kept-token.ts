@@ -1,5 +1,5 @@
 // The copy on disk of a Pod's service account token. With it the Pod starts after a reboot while no machine that
-// signs tokens can be reached. Only root can read it, and it goes with the Pod's folder.
+// signs tokens can be reached. Only root can read it, and it goes with the Pod's volumes when the Pod has ended.
 import { createHash } from 'node:crypto'
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -7,7 +7,8 @@ import { expecting, ifMissing } from '../platform/failures.ts'
 
 /** The file for the token at this path of this volume. */
 export function keptTokenFile(podDirectory: string, volume: string, path: string): string {
-  return join(podDirectory, `token-v1-${createHash('sha256').update(`${volume}/${path}`).digest('hex')}`)
+  const id = createHash('sha256').update(`${volume}/${path}`).digest('hex')
+  return join(podDirectory, 'volumes', 'shoal.dev~tokens', `token-v1-${id}`)
 }
 
 /** Undefined if there is none, or a power cut has left the file empty. */

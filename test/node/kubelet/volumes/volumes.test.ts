@@ -33,7 +33,7 @@ describe('kubelet / volumes', () => {
   })
   const setUp = (list: PodSpec['volumes'], spec: Partial<PodSpec> = {}): Promise<ReadonlyMap<string, string>> => volumes.setUp(makePod({ ...spec, volumes: list }), context)
 
-  it('has the last token after a reboot at which nobody signs one, until the Pod is gone', async () => {
+  it('has the last token after a reboot at which nobody signs one, until the Pod has ended', async () => {
     const list = [{ name: 'access', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } }]
     for (const token of ['first', 'renewed']) {
       tokens.token = () => Promise.resolve(token)
@@ -42,7 +42,7 @@ describe('kubelet / volumes', () => {
     rmSync(join(folder, 'volatile'), { recursive: true })
     tokens.token = () => Promise.reject(new Error('no signer'))
     equal(readFileSync(join((await setUp(list)).get('access') ?? '', 'token'), 'utf8'), 'renewed')
-    await volumes.tearDown('uid-1')
+    await volumes.free('uid-1')
     await rejects(setUp(list), /no signer/)
   })
   it('makes empty folders that every user may write', async () => {
