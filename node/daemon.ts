@@ -11,7 +11,7 @@ import { isFollower, type PeerRole } from '../protocol/base/roles.ts'
 import type { Clock } from './base/clock.ts'
 import { ClusterClock } from './base/cluster-clock.ts'
 import type { ClusterNetwork } from './base/cluster-network.ts'
-import { reportingLogger } from './base/exceptions.ts'
+import { reportingLogger, rethrowAsFatal } from './base/exceptions.ts'
 import type { Startable } from './base/lifecycle.ts'
 import type { Logger } from './base/logger.ts'
 import type { Metrics } from './base/metrics.ts'
@@ -296,7 +296,8 @@ class Daemon {
       peer.loaded()
       location.loaded()
     }
-    const farewell = (): void => void this.#farewell(peer, location)
+    // If it fails, parts have stopped that only a new daemon starts again.
+    const farewell = (): void => void this.#farewell(peer, location).catch(rethrowAsFatal)
     // An address that people named is theirs to change, and in the tunnel a machine keeps its own.
     const began = interfaceOf(this.#address)
     if (this.#options.address === '' && location.mode !== 'inside') await this.#run(new AddressWatch({ clock, logger: logger.child('daemon'), addresses: () => addressesNow(began), moved: restart }, this.#address))

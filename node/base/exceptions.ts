@@ -166,12 +166,17 @@ export function fatalOnException(run: () => void): void {
   try {
     run()
   } catch (error) {
-    if (error instanceof Error) fatal.add(error)
-    throw error
+    rethrowAsFatal(error)
   }
 }
 
-/** Whether the error has passed through {@link fatalOnException}. */
+/** For the failure of a step after which the daemon cannot go on: unless somebody catches it, it ends the daemon. */
+export function rethrowAsFatal(error: unknown): never {
+  if (error instanceof Error) fatal.add(error)
+  throw error
+}
+
+/** Whether the error has passed through {@link rethrowAsFatal}. */
 export const isMarkedFatal = (error: Error): boolean => fatal.has(error)
 
 /** The reason of the event that tells of an exception. */

@@ -1,7 +1,9 @@
 // An unexpected exception costs one item in each kind of loop, and what protects stays closed.
-import { deepEqual, equal, ok, throws } from 'node:assert/strict'
+import { deepEqual, equal, ok, rejects, throws } from 'node:assert/strict'
 import { CoalescedRun } from '../../../node/base/coalesced-run.ts'
-import { fatalOnException, isUnexpected, reportingLogger, withoutFailing } from '../../../node/base/exceptions.ts'
+import {
+  fatalOnException, isUnexpected, reportingLogger, rethrowAsFatal, withoutFailing,
+} from '../../../node/base/exceptions.ts'
 import { HeldWork } from '../../../node/base/held-work.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { WorkQueue } from '../../../node/base/work-queue.ts'
@@ -46,6 +48,12 @@ describe('base / exceptions', () => {
     const files = ['node/store/history.ts', 'protocol/state/machine.ts', 'protocol/base/assert.ts', 'node/kubelet/a.ts']
     deepEqual(files.map(at).map(isFatal), [true, true, false, false])
     throws(() => fatalOnException(bug), isFatal)
+  })
+
+  it('a rejection elsewhere is fatal once it is marked, as when a machine fails to leave', async () => {
+    const failure = new Error('the tunnel was not removed')
+    equal(isFatal(failure), false)
+    await rejects(Promise.reject(failure).catch(rethrowAsFatal), isFatal)
   })
 
   it('finds the failing items, and blames none if all fails without them', () => {
