@@ -184,7 +184,7 @@ class NodeKubelet implements Kubelet {
     this.#relist = new Relist({ ...deps, isBusy: () => this.#workers.values().some(({ busy }) => busy), hasPods: () => this.#workers.size > 0 || this.#isFenced(), onChange: (changed, all) => this.#runtimeChanged(changed, all) })
     this.#guard = new UniqueGuard({
       ...deps, client: this.#client, warden: new WardenFiles(options.wardenDirectory), freezer: this.instants.freezer,
-      endedTies: new EndedTies(options.dataDirectory), node,
+      endedTies: new EndedTies(options.dataDirectory), node, pods: () => this.#pods.cache.list(),
       bootId: () => this.#machine?.bootId ?? '', wake: (uid) => this.#workers.get(uid)?.wake(),
     })
     this.#admitter = new Admitter({

@@ -40,6 +40,8 @@ export interface GuardDeps {
   readonly endedTies: EndedTies
   /** This machine's Node. */
   readonly node: () => Node | undefined
+  /** This machine's Pods, as the API has them. */
+  readonly pods: () => readonly Pod[]
   /** Thaws a Pod that is frozen for a copy of its volume, so that it can be stopped. */
   readonly freezer?: { release(podUid: string): void }
   /** Identity of this boot of the machine: a lease counts by the clock of one. */
@@ -53,7 +55,7 @@ const noLease: Waiting = { reason: 'NoLease', message: 'the Pod must be unique, 
 const unclaimed: Waiting = { reason: 'NoLease', message: 'the Pod must be unique, and its claim by this peer is not agreed yet' }
 const predecessorRuns: Waiting = {
   reason: 'ContainerCreating',
-  message: 'a Pod that was replaced while this peer was away is still being stopped',
+  message: 'a deleted Pod that may use the same volume is still being stopped',
 }
 const otherRuns = (peer: string): Waiting => ({ reason: 'NoLease', message: `the Pod must be unique, and the lease of peer ${peer}, which ran it under this Node's name, is not over` })
 
@@ -115,7 +117,7 @@ export class UniqueGuard {
   async claim(pod: Pod, adopt: (newer: Pod) => void): Promise<Waiting | undefined> {
     const { uid } = identityOf(pod)
     const known = this.#unique.get(uid)
-    if (claimsOf(pod).length > 0 && await this.#predecessorRuns(uid)) return predecessorRuns
+    if (claimsOf(pod).length > 0 && await this.#predecessorRuns(pod)) return predecessorRuns
     if (known === undefined) return undefined
     const session = this.#session
     if (this.heldNow(uid) === unclaimed) {
@@ -201,12 +203,21 @@ export class UniqueGuard {
   }
 
   /** A tied Pod that was deleted while this machine was away has run on, and its successor gets the same folder. */
-  async #predecessorRuns(podUid: string): Promise<boolean> {
+  async #predecessorRuns(pod: Pod): Promise<boolean> {
     const node = this.#deps.node()
-    if (node === undefined) return false
-    const replaced = fencedPods(node).filter(({ uid }) => uid !== podUid && !this.#unique.has(uid))
-    const containers = await Promise.all(replaced.map(({ uid }) => this.#deps.runtime.listContainers(uid)))
+    const fenced = node === undefined ? [] : fencedPods(node).map(({ uid }) => uid)
+    // The Node lists neither Pods of the host's network nor those that were deleted by force.
+    const deleted = pod.status?.phase === 'Running' ? [] : await this.#deletedIn(identityOf(pod).namespace)
+    const replaced = [...fenced, ...deleted].filter((uid) => uid !== pod.metadata.uid && !this.#unique.has(uid))
+    const containers = await Promise.all(replaced.map((uid) => this.#deps.runtime.listContainers(uid)))
     return containers.flat().some(({ state }) => state === 'running')
+  }
+
+  /** The uids of the namespace's Pods that only the runtime still has, without those known not to be unique. */
+  async #deletedIn(namespace: string): Promise<readonly string[]> {
+    const sandboxes = (await this.#deps.runtime.listSandboxes()).filter((one) => one.podNamespace === namespace)
+    const stored = new Set(this.#deps.pods().map(({ metadata }) => metadata.uid))
+    return sandboxes.map(({ podUid }) => podUid).filter((uid) => !stored.has(uid) && !this.#others.has(uid))
   }
 
   /** Whether it must be unique: what a StatefulSet controls is, and a Pod may be adopted late; access modes never change. */

@@ -172,11 +172,7 @@ describe('kubelet / unique / guard', () => {
     deepEqual(running(), [])
   })
 
-  it('starts no Pod with a claim while one still runs that was replaced in its absence', async () => {
-    const { metadata: { uid } } = await bench.create('old')
-    await bench.ready('old')
-    const body = { metadata: { annotations: { 'shoal.dev/fenced-pods': `${uid}=10.244.0.2` } } }
-    await bench.api.send({ method: 'PATCH', path: '/api/v1/nodes/n1', body, contentType: 'application/merge-patch+json' })
+  async function createWaitingSuccessor(): Promise<void> {
     const annotations = { 'pv.kubernetes.io/bind-completed': 'yes' }
     const claim = makeClaim({ volumeName: 'v', accessModes: ['ReadWriteMany'] }, { annotations }, { phase: 'Bound' })
     bench.api.put('/api/v1/namespaces/default/persistentvolumeclaims', claim)
@@ -184,6 +180,27 @@ describe('kubelet / unique / guard', () => {
     bench.api.put('/api/v1/persistentvolumes', makeVolume('v', { claimRef, hostPath: { path: bench.folder } }))
     await bench.create('new', { volumes: makeUser('data').spec?.volumes })
     await bench.until('it waits', 'new', (pod) => JSON.stringify(pod?.status ?? {}).includes('is still being stopped'))
+  }
+
+  it('starts no Pod with a claim while one still runs that was deleted by force while the daemon was down', async () => {
+    await bench.create('old')
+    await bench.ready('old')
+    const rules = Promise.withResolvers<void>()
+    bench.rules = rules.promise
+    await bench.restart(() => bench.delete('old', 0))
+    await createWaitingSuccessor()
+    equal(running().length, 1)
+    rules.resolve()
+    await bench.ready('new')
+    equal(running().length, 1)
+  })
+
+  it('starts no Pod with a claim while one still runs that was replaced in its absence', async () => {
+    const { metadata: { uid } } = await bench.create('old')
+    await bench.ready('old')
+    const body = { metadata: { annotations: { 'shoal.dev/fenced-pods': `${uid}=10.244.0.2` } } }
+    await bench.api.send({ method: 'PATCH', path: '/api/v1/nodes/n1', body, contentType: 'application/merge-patch+json' })
+    await createWaitingSuccessor()
     await bench.delete('old', 0)
     await bench.ready('new')
   })
