@@ -5,6 +5,7 @@ import { pastMs } from '../../base/ahead.ts'
 import { assert } from '../../../protocol/base/assert.ts'
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
 import { specRequests } from '../../objects/pods/requests.ts'
+import { isAwaited } from '../../objects/pods/retention.ts'
 import { quantity, quantityMillis } from '../../objects/quantity.ts'
 import { cpuInitializationMs, initialReadinessMs } from './limits.ts'
 import { isTolerated, type Tolerance } from './tolerance.ts'
@@ -62,7 +63,7 @@ function group({ pods, uses, resource, nowMs }: MetricInput): Groups {
   const counted = new Map<string, number>()
   for (const pod of pods) {
     const use = uses.get(nameOf(pod))
-    if (pod.metadata.deletionTimestamp !== undefined || pod.status?.phase === 'Failed') continue
+    if (pod.metadata.deletionTimestamp !== undefined || pod.status?.phase === 'Failed' || isAwaited(pod)) continue
     if (pod.status?.phase === 'Pending') unready.push(nameOf(pod))
     else if (use === undefined) missing.push(nameOf(pod))
     else if (resource === 'cpu' && isUnready(pod, use, nowMs)) unready.push(nameOf(pod))

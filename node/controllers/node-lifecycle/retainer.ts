@@ -65,7 +65,9 @@ export class Retainer {
     const { client, informers } = this.#deps
     const { name = '', namespace, uid } = pod.metadata
     const patch = { metadata: { uid, annotations: { [retainedAnnotation]: value } } }
-    const written = await client.resource(podType).patch(name, namespace, patch).catch(ifNotFound(undefined))
+    // Through the status: a webhook for Pods may have run on this very Node, and be waiting for its replacement.
+    const written = await client.resource(podType).patch(name, namespace, patch, { subresource: 'status' })
+      .catch(ifNotFound(undefined))
     if (written !== undefined) informers.of(podType).assume(written)
   }
 }

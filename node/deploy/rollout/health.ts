@@ -5,6 +5,7 @@ import type { Job } from '../../objects/generated/batch-v1.ts'
 import type { ContainerStatus, Pod } from '../../objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 import { isPodReady, podCondition } from '../../objects/pods/lifecycle.ts'
+import { isAwaited } from '../../objects/pods/retention.ts'
 import { byRevision } from '../../objects/pods/revision-numbers.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import type { WorkloadObject } from '../convert/types.ts'
@@ -109,7 +110,7 @@ const hasRun = ({ state, restartCount }: ContainerStatus): boolean => restartCou
 /** See the head of this file. */
 export function healthOf(object: WorkloadObject, running: Running): Health {
   const rollout = rolloutOf(object, running)
-  const pods = rollout.pods.filter((pod) => !isEnding(pod))
+  const pods = rollout.pods.filter((pod) => !isEnding(pod) && !isAwaited(pod))
   const initContainers = pods.flatMap(({ status }) => status?.initContainerStatuses ?? [])
   const containers = pods.flatMap(containersOf)
   const all = [...initContainers, ...containers]

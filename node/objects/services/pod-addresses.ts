@@ -5,6 +5,7 @@ import type { Node, ObjectReference, Pod, Service } from '../generated/core-v1.t
 import type { Endpoint, EndpointHints } from '../generated/discovery-v1.ts'
 import { zoneOf } from '../node-address.ts'
 import { isPodReady, isPodTerminal } from '../pods/lifecycle.ts'
+import { isAwaited } from '../pods/retention.ts'
 import { type Family, familyOf } from './ip-families.ts'
 
 /** A port with its number on this Pod. */
@@ -39,6 +40,8 @@ export function podAddresses(service: Service, pods: readonly Pod[], family: Fam
   for (const pod of pods) {
     const address = addressOf(pod, family)
     if (address === undefined || isPodTerminal(pod)) continue
+    // It would count as ready beside its replacement, for as long as its machine is gone.
+    if (service.spec?.publishNotReadyAddresses === true && isAwaited(pod)) continue
     found.push(addressOfPod(service, pod, address))
   }
   return found.sort((a, b) => ((a.target.uid ?? '') < (b.target.uid ?? '') ? -1 : 1))

@@ -5,6 +5,7 @@ import type { Pod, Service } from '../../../../node/objects/generated/core-v1.ts
 import type { EndpointSlice } from '../../../../node/objects/generated/discovery-v1.ts'
 import { planSlices } from '../../../../node/controllers/endpoints/slices.ts'
 import { planEndpoints } from '../../../../node/controllers/endpoints/subsets.ts'
+import { retained } from '../../../support/retained-pod.ts'
 
 const service = (spec: Partial<Service['spec']> = {}): Service => ({
   metadata: { name: 'web', namespace: 'n', uid: 's', labels: { team: 'x' } },
@@ -48,6 +49,12 @@ describe('controllers / endpoints / slices', () => {
 
   it('publishes Pods that are not ready when the Service says so', () => {
     assert.equal(made(service({ publishNotReadyAddresses: true }), [pod(1, { ready: false })]).endpoints?.[0]?.conditions?.ready, true)
+  })
+
+  it('does not publish a retained Pod until it is ready again', () => {
+    const pods = [retained(pod(1, { ready: false })), retained(pod(2))]
+    const { endpoints } = made(service({ publishNotReadyAddresses: true }), pods)
+    assert.deepEqual(endpoints?.map(({ targetRef }) => targetRef?.name), ['p2'])
   })
 
   it('names Pods of a headless Service and marks its slices', () => {

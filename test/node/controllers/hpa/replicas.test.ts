@@ -3,6 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { proposeReplicas } from '../../../../node/controllers/hpa/replicas.ts'
 import type { MetricInput, PodUse, Target } from '../../../../node/controllers/hpa/replicas.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
+import { retained } from '../../../support/retained-pod.ts'
 
 const nowMs = Date.UTC(2026, 0, 1)
 const ago = (ms: number): string => new Date(nowMs - ms).toISOString()
@@ -39,6 +40,13 @@ const average = (millis: number): Target => ({ kind: 'average', millis })
 const young = { ready: false, startedMs: 20_000, changedMs: 20_000 }
 
 describe('controllers / hpa / replicas', () => {
+  it('a Pod that is retained on an unreachable Node does not dampen the answer', () => {
+    const pods = [pod('new', {}), retained(pod('old', { ready: false }))]
+    const uses = new Map([['new', { millis: 100, atMs: nowMs - 1_000, windowMs: 5_000 }]])
+    const input = { resource: 'cpu', container: '', target: percent(50), currentReplicas: 1, pods, uses, nowMs }
+    deepEqual(proposeReplicas(input), { ok: true, replicas: 2, averageMillis: 100, percent: 100 })
+  })
+
   const cases: readonly (readonly [string, readonly Given[], Target, number])[] = [
     ['twice the target doubles', [{ millis: 100 }, { millis: 100 }], percent(50), 4],
     ['a quarter of the target shrinks', [{ millis: 20 }, { millis: 20 }, { millis: 20 }, { millis: 20 }], percent(80), 1],

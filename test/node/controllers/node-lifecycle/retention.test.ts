@@ -99,6 +99,13 @@ describe('controllers / node lifecycle / retention', () => {
     deepEqual([original(), readyOn()], [undefined, ['box']])
   })
 
+  it('the mark needs no update of the Pod that a webhook could refuse', async () => {
+    await deployOn('server', ['box'])
+    await lose('server')
+    equal(plane.pods().filter(isRetained).length, 1)
+    deepEqual(plane.api.writes.filter((write) => write.endsWith(`/pods/${first.metadata.name}`)), [])
+  })
+
   it('is replaced only when its toleration has run out', async () => {
     const toleration = { key: taintUnreachable, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 60 }
     await deployOn('server', ['box'], { tolerations: [toleration] })

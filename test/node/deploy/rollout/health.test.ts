@@ -4,6 +4,7 @@ import type { WorkloadObject } from '../../../../node/deploy/convert/types.ts'
 import { healthOf, type Running } from '../../../../node/deploy/rollout/health.ts'
 import type { Pod, PodStatus } from '../../../../node/objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../../../node/objects/generated/meta-v1.ts'
+import { retained } from '../../../support/retained-pod.ts'
 
 const template = { spec: { containers: [] } }
 const metadata = { name: 'web', uid: 'web', generation: 2 }
@@ -28,6 +29,11 @@ describe('deploy / rollout / health', () => {
     const pods = [{ metadata: ownedBy('old'), status: crashing }]
     deepEqual(standing(deployment(0), { pods, replicaSets: [replicaSet('old', '9')] }), ['pending', false, undefined])
     deepEqual(standing(deployment(1), { pods, replicaSets: [replicaSet('new', '10'), replicaSet('old', '9')] }), ['pending', false, undefined])
+  })
+
+  it('does not hold the last status of a retained Pod against its replacement', () => {
+    const pods = [retained({ metadata: ownedBy('new'), status: crashing })]
+    deepEqual(standing(deployment(1), { pods, replicaSets: [replicaSet('new', '1')] }), ['pending', false, undefined])
   })
 
   it('sees no obstacle in a machine that an ending Pod still holds', () => {
