@@ -123,6 +123,8 @@ export interface DaemonState {
   readonly pid: number
   /** Why a daemon that is joining is no member yet, where it has to wait. */
   readonly waitsFor?: string
+  /** True while the edge process of this daemon's build has yet to start or to take over. */
+  readonly awaitsEdge?: boolean
 }
 
 /** Code of the refusal by which a member that starts says so; another peer may answer in its place. */

@@ -67,6 +67,7 @@ export interface MemberParts {
   readonly handOverImages?: () => Promise<void>
   /** What is wrong between Pods. */
   readonly examineNetwork?: ExamineNetwork
+  readonly awaitsEdge?: () => boolean
   /** Drains this peer and takes it out of the cluster, unless others did; the daemon forgets who it was, and ends soon after. */
   readonly leave: () => Promise<void>
 }
@@ -85,7 +86,7 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
   const complete = async (report: DoctorReport): Promise<DoctorReport> =>
     withAvailability(await withVolumes(report, parts), parts)
   return {
-    'GET /state': () => Promise.resolve(stateOf(name, 'member')),
+    'GET /state': () => Promise.resolve(stateOf(name, 'member', parts.awaitsEdge?.())),
     'POST /init': refuse,
     'POST /join': refuse,
     'GET /status': async () => ({ ...statusOf(parts), volumes: await readVolumes(parts) }),

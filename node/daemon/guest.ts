@@ -74,7 +74,7 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
     '*': () => Promise.reject(guestOnly.make({ name, able: anyFullPeer(peer) })),
   }
   return {
-    'GET /state': () => Promise.resolve(stateOf(name, 'member')),
+    'GET /state': () => Promise.resolve(stateOf(name, 'member', network.awaitsEdge())),
     'POST /init': known,
     'POST /join': known,
     'POST /volumes/move-off': async ({ body }) => moveOffGuest(peer, fieldOf(await body(), 'begins') === true),

@@ -138,6 +138,7 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
       },
     ),
   )
+  peer.holdLevelWhile(() => network.awaitsEdge())
   const upgrader = upgraderOf({
     store, peer, clock, random, logger: logger.child('daemon'), options, nodes: () => access.nodes(), endpoint: (node) => access.endpoint(node),
     client: role === 'guest' ? undefined : api.events,

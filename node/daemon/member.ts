@@ -160,6 +160,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
     ...memberRoutes({
       store, peer, access, client, clock, manage, name, apiPort: options.apiPort, host: () => location.host(), archivesDirectory: archivesDirectory(options), leave, journal,
       ranges: location.network, examineNetwork: (isExamined) => network.examine(isExamined), location, handOverImages: () => imageKeeper.handOver(), holders: options.holders,
+      awaitsEdge: () => network.awaitsEdge(),
     }),
     ...overlayRoutes({ store, commit: manage.commit, location, nodes: () => access.nodes() }),
     ...changes,

@@ -35,6 +35,7 @@ import { PeerPorts } from './proxy/peer-ports.ts'
 import { PolicyEnforcer } from './policy/enforcer.ts'
 import { NftDriver } from './proxy/nft-driver.ts'
 import { Proxy } from './proxy/proxy.ts'
+import { stopEach } from './stopping.ts'
 
 export interface NetworkDeps {
   /** Over this peer's own copy of the state. */
@@ -98,7 +99,12 @@ export class Network implements Startable {
 
   /** Whether Pods can be wired and Services be reached. */
   ready(): boolean {
-    return this.#ready && this.#edge?.hasServedDns === true
+    return this.#ready && this.#edge?.hasServedDns === true && !this.#edge.keepsFailing
+  }
+
+  /** Whether the edge process of this build has yet to start or to take over. An update is not complete until then. */
+  awaitsEdge(): boolean {
+    return this.#edge?.isUp !== true
   }
 
   /** Begins; the rest follows once this machine's Node has its Pod CIDR, which `ready` tells. */
@@ -236,10 +242,12 @@ export class Network implements Startable {
   }
 
   async #stopServices(): Promise<void> {
-    for (const end of this.#endings.splice(0)) end()
-    await this.#entrances?.stop(this.#stopped && this.#deps.isTrustedMember?.() === true)
-    this.#healthPorts?.stop()
-    await this.#proxy?.stop()
+    await stopEach([
+      ...this.#endings.splice(0),
+      () => this.#entrances?.stop(this.#stopped && this.#deps.isTrustedMember?.() === true),
+      () => this.#healthPorts?.stop(),
+      () => this.#proxy?.stop(),
+    ], this.#deps.logger)
     this.#entrances = undefined
     this.#healthPorts = undefined
     this.#proxy = undefined

@@ -97,6 +97,11 @@ export class Selection<T extends ApiObject> {
     return waits.length === 0 ? undefined : Promise.all(waits)
   }
 
+  /** Ends all waits for first lists. The watches go on. */
+  stopWaiting(): void {
+    for (const watch of this.#watches.values()) release(watch)
+  }
+
   async stop(): Promise<void> {
     this.#isStopped = true
     await Promise.all([...this.#watches].map(([id, watch]) => this.#end(id, watch)))

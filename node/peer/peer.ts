@@ -77,6 +77,8 @@ export class Peer implements Startable {
   readonly #answering: Answering
   readonly #asking: Asking
   readonly #levels: FeatureLevels
+  /** Announces no higher feature level while an update of this machine may be rolled back. */
+  readonly holdLevelWhile = (mayRollBack: () => boolean): void => this.#levels.holdWhile(mayRollBack)
   readonly #identity: OwnIdentity
   readonly #records: OwnRecords
   readonly #others: Others

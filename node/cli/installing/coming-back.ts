@@ -28,7 +28,8 @@ const lookEveryMs = 500
 /** What a daemon that stood so has to be again: one that was on its way into its cluster, a member. */
 const aim = (before: DaemonState['state']): DaemonState['state'] => (before === 'joining' ? 'member' : before)
 
-export const isAsBefore = (before: DaemonState['state'], now: DaemonState | undefined): boolean => now?.state === aim(before)
+export const isAsBefore = (before: DaemonState['state'], now: DaemonState | undefined): boolean =>
+  now?.state === aim(before) && now.awaitsEdge !== true
 
 /** Whether it is back for good, will not be, or may still come. */
 export function judge(before: DaemonState['state'], seen: Observed): 'back' | 'failed' | 'wait' {

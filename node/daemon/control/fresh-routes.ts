@@ -15,7 +15,8 @@ export interface FreshParts {
 }
 
 /** The answer to who is here. */
-export const stateOf = (name: string, state: DaemonState['state']): DaemonState => ({ state, name, pid: process.pid })
+export const stateOf = (name: string, state: DaemonState['state'], awaitsEdge = false): DaemonState =>
+  ({ state, name, pid: process.pid, ...(awaitsEdge ? { awaitsEdge } : {}) })
 
 /** Routes of a daemon that belongs to no cluster, or is not up yet as a member of one. */
 export function freshRoutes(parts: FreshParts): ControlRoutes {

@@ -14,6 +14,8 @@ export const inheritMostMs = 15_000
 export const startPollMs = 20
 /** The back-off for a process that ends again and again. The first restart does not wait. */
 export const restartBackOff = { firstMs: 250, maxMs: 8_000 } as const
+/** After this many failures with no process serving the daemon's tables in between, the Node is not Ready. */
+export const failuresMost = 5
 /** A process that ran for this long resets the back-off. */
 export const steadyMs = 30_000
 /** Without a daemon, the process checks this often whether it is still wanted. */

@@ -18,7 +18,7 @@ import type { IngressProxy, IngressReport } from '../ingress/host.ts'
 import { dnsAnswers, edgeFailures } from '../metrics.ts'
 import { currentPid, edgeTitle, errorFileIn, socketOf } from './files.ts'
 import {
-  lastWordsChars, pingEveryMs, restartBackOff, silentMostMs, startMostMs, startPollMs, steadyMs,
+  failuresMost, lastWordsChars, pingEveryMs, restartBackOff, silentMostMs, startMostMs, startPollMs, steadyMs,
 } from './limits.ts'
 import { type EdgeOrder, type EdgeReport, type EdgeSettings, type Hello, type Pong, receive, send } from './messages.ts'
 
@@ -55,6 +55,9 @@ export class EdgeSupervisor {
   #connection: Connection | undefined
   #retry: Timer | undefined
   #failures = 0
+  #failuresSinceServing = 0
+  #hasOwnBuildStarted = false
+  #isTakeoverDue = false
   #isStopped = false
   #hasServedDns = false
   #hasEarlierTable = false
@@ -86,6 +89,16 @@ export class EdgeSupervisor {
   /** The last failure, until a process serves this daemon's tables again. */
   get problem(): string | undefined {
     return this.#problem
+  }
+
+  /** Whether a process of this build has started, has replaced any other that served, and has not failed since. */
+  get isUp(): boolean {
+    return this.#hasOwnBuildStarted && !this.#isTakeoverDue && this.#problem === undefined
+  }
+
+  /** Whether restarts do not help, so that DNS and Ingress are down or serve outdated tables. */
+  get keepsFailing(): boolean {
+    return this.#failuresSinceServing >= failuresMost
   }
 
   start(): void {
@@ -123,6 +136,7 @@ export class EdgeSupervisor {
   #failed(error: unknown): void {
     if (this.#isStopped) return
     this.#problem = messageOf(error)
+    this.#failuresSinceServing++
     this.#deps.metrics.counter(edgeFailures).add({})
     this.#deps.logger.error('the edge process failed and is started again', { error })
   }
@@ -216,6 +230,8 @@ export class EdgeSupervisor {
       case 'serving':
         if (!connection.takesTables) return
         this.#problem = undefined
+        this.#failuresSinceServing = 0
+        this.#isTakeoverDue = false
         return this.#deps.logger.info('the edge process serves', { pid: connection.pid })
       case 'proxy':
         if (connection.takesTables) this.#events.emit('proxy', report.report)
@@ -226,6 +242,8 @@ export class EdgeSupervisor {
     this.#hasServedDns ||= servesDns
     this.#hasEarlierTable ||= servesIngress
     connection.takesTables = identity === this.#identity
+    this.#hasOwnBuildStarted ||= connection.takesTables
+    this.#isTakeoverDue ||= servesDns && !connection.takesTables
     if (connection.takesTables) this.#events.emit('connected')
     else send(connection.socket, { kind: 'replace', program: this.#program })
   }

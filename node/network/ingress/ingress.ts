@@ -85,6 +85,8 @@ export class Ingress {
   readonly #surroundings: Surroundings
   /** The Services of the table that the proxy has, and how things stood when it was last told of their backends. */
   #served: { readonly keys: ReadonlySet<string>; readonly serving: ServingInput } | undefined
+  /** The proxy serves an earlier daemon's table, because the first one of this daemon waits for Secrets. */
+  #keepsEarlierTable = false
   #isTableDue = false
   /** Services whose backends may be others than the proxy knows. */
   readonly #moved = new Set<string>()
@@ -120,6 +122,8 @@ export class Ingress {
     this.#proxy = this.#deps.proxy ?? (await import('./host.ts')).proxyInProcess()
     const connected = (): void => {
       this.#shown = undefined
+      // A restarted proxy has no certificates to lose, and serves nothing until it has a table.
+      if (this.#keepsEarlierTable && this.#proxy?.hasEarlierTable() !== true) this.#namedSecrets.stopWaiting()
       this.#tableIsDue()
     }
     const claimsChanged = (): void => this.#claimsChanged()
@@ -192,16 +196,30 @@ export class Ingress {
     const listed = this.#namedSecrets.need(named, this.#secretsWaitMs())
     if (listed !== undefined) {
       void listed.then(() => this.#tableIsDue())
+      if (this.#hasEarlierTable()) this.#keepEarlierTable()
       return false
     }
+    this.#keepsEarlierTable = false
     this.#served = { keys: new Set(this.#services.keys()), serving: this.#surroundings.now() }
     this.#send(table)
     return true
   }
 
+  #hasEarlierTable(): boolean {
+    return (this.#served === undefined || this.#keepsEarlierTable) && this.#proxy?.hasEarlierTable() === true
+  }
+
+  /** A follower that is cut off may wait long for a Secret. Meanwhile the earlier table gets the current endpoints. */
+  #keepEarlierTable(): void {
+    this.#keepsEarlierTable = true
+    const keys = new Set([...this.#served?.keys ?? [], ...this.#services.keys()])
+    this.#served = { keys, serving: this.#surroundings.now() }
+    for (const key of keys) this.#moved.add(key)
+  }
+
   #secretsWaitMs(): number {
-    if (this.#served !== undefined) return selectionListedMs.later
-    return this.#proxy?.hasEarlierTable() === true ? Number.POSITIVE_INFINITY : selectionListedMs.atStart
+    if (this.#hasEarlierTable()) return Number.POSITIVE_INFINITY
+    return this.#served === undefined ? selectionListedMs.atStart : selectionListedMs.later
   }
 
   #tellEndpoints(): void {

@@ -61,6 +61,7 @@ export class FeatureLevels {
   #restsAtIndex: number | undefined
   /** Since when this daemon has run with all its parts. */
   #loadedMs: number | undefined
+  #mayRollBack = (): boolean => false
 
   constructor(deps: FeatureLevelsDeps, self: PeerId, known: number) {
     this.#deps = deps
@@ -77,6 +78,11 @@ export class FeatureLevels {
   /** The daemon runs with all its parts. */
   loaded(): void {
     this.#loadedMs = this.#deps.clock.bootMs()
+  }
+
+  /** The wait before a higher level is announced begins anew while `mayRollBack` is true. */
+  holdWhile(mayRollBack: () => boolean): void {
+    this.#mayRollBack = mayRollBack
   }
 
   /** Announces this peer's level, and raises the agreed one when this peer leads and all are ready. */
@@ -113,6 +119,7 @@ export class FeatureLevels {
     if (store.get(member) === undefined || said === this.known) return
     // One that has said nothing yet is new here, and has no build to return to.
     const mayGoBack = said !== undefined && said < this.known
+    if (this.#loadedMs !== undefined && this.#mayRollBack()) this.#loadedMs = clock.bootMs()
     if (mayGoBack && (this.#loadedMs === undefined || clock.bootMs() - this.#loadedMs < levelSettleMs)) return
     await commit({ conditions: [{ kind: 'present', key: member, live: false }], writes: [putJson(key, this.known)] }, levelTimeoutMs)
   }

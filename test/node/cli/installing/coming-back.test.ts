@@ -21,6 +21,12 @@ describe('cli / installing / coming back', () => {
     equal(judge('member', { daemon: daemon('joining'), restarts: 0, waitedMs: 300_000, steadyMs: 0 }), 'failed')
   })
 
+  it('waits for the edge process of the new version, and has failed if that never comes', () => {
+    const seen = { restarts: 0, waitedMs: 10_000, steadyMs: 6_000, daemon: { ...daemon('member'), awaitsEdge: true } }
+    equal(judge('member', seen), 'wait')
+    equal(judge('member', { ...seen, waitedMs: 300_000 }), 'failed')
+  })
+
   it('begins to count anew with each process', async () => {
     const run = async (looks: readonly Look[]): Promise<readonly [boolean, number]> => {
       let turn = 0

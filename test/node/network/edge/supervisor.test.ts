@@ -144,8 +144,8 @@ describe('network / edge / supervisor', function () {
     equal(await text(session.request()), 'here')
     program = { ...program, build: 'next' }
     await withVisitors(async () => {
-      startDaemon()
-      await eventually('the takeover', () => pid() !== old, patienceMs)
+      const next = startDaemon()
+      await eventually('the takeover', () => next.isUp && pid() !== old, patienceMs)
       while (!session.closed && !session.destroyed) {
         equal(await text(session.request()), 'here')
       }
@@ -163,8 +163,11 @@ describe('network / edge / supervisor', function () {
     await withVisitors(async () => {
       const broken = startDaemon({ args: ['--eval', 'throw new Error()'] })
       match(await eventually('the failure', () => broken.problem, patienceMs), /did not start/)
+      await eventually('repeated failures', () => broken.keepsFailing, patienceMs)
+      equal(broken.isUp, false)
       const halfway = startDaemon({ build: 'halfway' }, [table])
       await new Promise((resolve) => halfway.ingress.follow(resolve, () => undefined))
+      deepEqual([halfway.isUp, halfway.hasServedDns, halfway.keepsFailing], [false, true, false])
       halfway.stop()
       const sockets = (): number => readdirSync(directory).filter((file) => file.endsWith('.sock')).length
       await eventually('the end of the successor', () => sockets() === 1, patienceMs)

@@ -157,11 +157,39 @@ describe('network / ingress / ingress', () => {
     await eventually('the watch of the Secret', () => heldBack.length > 0)
     api.clock.advance(60_000)
     await settle(12)
-    equal(orders.length, 0)
+    deepEqual(orders.filter(({ kind }) => kind !== 'endpoints'), [])
     for (const start of heldBack) start()
-    const first = await eventually('a table', () => orders[0])
+    const first = await eventually('a table', () => orders.find(({ kind }) => kind !== 'endpoints'))
     const table = first.kind === 'table' ? first.table : undefined
     deepEqual([table?.routes.length, table?.certificates?.length, table?.gateways?.listeners.length], [1, 1, 1])
+  })
+
+  it('while a Secret does not come, an adopted proxy gets endpoints and a restarted one a table', async () => {
+    const apart = informers.apart.bind(informers)
+    informers.apart = (type, narrow) => Object.assign(apart(type, narrow), { start: () => undefined })
+    const kinds: string[] = []
+    const connections: (() => void)[] = []
+    let isAdopted = true
+    const proxy: IngressProxy = {
+      hasEarlierTable: () => isAdopted,
+      tell: ({ kind }) => kinds.push(kind),
+      follow: (_, connected) => {
+        connections.push(connected)
+        return () => undefined
+      },
+    }
+    const events = { event: () => undefined }
+    const ingress = new Ingress({ informers, membership, clock: api.clock, logger: silentLogger, events, proxy }, 'a')
+    begun.push(ingress)
+    await ingress.start()
+    await settle(12)
+    deepEqual(new Set(kinds.splice(0)), new Set(['endpoints']))
+    const slice = { metadata: { name: 'web', labels: { 'kubernetes.io/service-name': 'web' } }, addressType: 'IPv4' }
+    api.put('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', slice)
+    equal(await eventually('the change', () => kinds[0]), 'endpoints')
+    isAdopted = false
+    for (const connected of connections) connected()
+    await eventually('a table', () => kinds.includes('table'))
   })
 
   it('a Secret that is slow to come holds back the end of another Ingress only for a moment', async () => {

@@ -64,6 +64,10 @@ describe('peer / feature levels', function () {
     assert.equal(await after(run(3), 0), 3)
     const next = run(4)
     next.loaded()
+    let awaitsEdge = true
+    next.holdWhile(() => awaitsEdge)
+    assert.equal(await after(next, 300_000), 3)
+    awaitsEdge = false
     assert.equal(await after(next, levelSettleMs - 1), 3)
     assert.equal(await after(next, 1), 4)
     assert.ok(levelSettleMs >= 2 * steadyEnoughMs)
