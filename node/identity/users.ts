@@ -11,6 +11,8 @@ export interface User {
 export const authenticatedGroup = 'system:authenticated'
 export const unauthenticatedGroup = 'system:unauthenticated'
 export const mastersGroup = 'system:masters'
+/** The built-in controllers write under this name. */
+export const controllersUser = 'system:kube-controller-manager'
 /** API servers have this name towards those that answer groups of the API for them, and vouch for users there. */
 export const frontProxy = 'front-proxy-client'
 export const nodesGroup = 'system:nodes'

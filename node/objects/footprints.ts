@@ -3,6 +3,7 @@ import { objectIn, objectsIn, withFields } from './access.ts'
 import { deviceClaimOutline, isDeviceClaimKind } from './devices/quota.ts'
 import type { JsonObject } from './json.ts'
 import { sharedFootprintLength, sharedFootprints } from './limits.ts'
+import { isRetainedJson } from './pods/retention.ts'
 import type { Quantity } from './quantity.ts'
 import { countName, isClaimCounted, isCounted, type Usage, usageOf } from './quota.ts'
 
@@ -19,9 +20,12 @@ export const hasAmounts = (group: string, resource: string): boolean =>
   (group === '' ? ['pods', 'services', 'persistentvolumeclaims'].includes(resource) : isDeviceClaimKind(group, resource))
 
 const shared = new Map<string, Footprint>()
+const noFootprint: Footprint = { usage: new Map(), pod: undefined }
 
 /** The footprint of an object. */
 function footprintOf(group: string, resource: string, object: JsonObject): Footprint {
+  // A full quota would keep a retained Pod from ever being replaced.
+  if (group === '' && resource === 'pods' && isRetainedJson(object)) return noFootprint
   const outline = hasAmounts(group, resource) ? outlineOf(resource, object) : {}
   const text = `${countName(group, resource)} ${JSON.stringify(outline)}`
   const known = shared.get(text)

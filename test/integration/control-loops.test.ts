@@ -58,7 +58,7 @@ describe('integration / control loops on the real API', function () {
   const startParts = async (): Promise<void> => {
     const works = new HandWorks()
     const shared = {
-      transport: () => fixture.transport(), clock: systemClock(), logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1), membership, takeover: new HandTakeover(), works, freeze: true,
+      transport: () => fixture.controllersTransport(), clock: systemClock(), logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1), membership, takeover: new HandTakeover(), works, freeze: true,
     }
     parts = [createControllers({ ...shared, rootCa: 'PEM', agreedTimeMs: () => Date.now() }), createScheduler(shared)]
     for (const part of parts) await part.start()

@@ -121,6 +121,11 @@ export class ApiFixture {
     return this.server.transport(administrator)
   }
 
+  /** As the built-in controllers, which alone may mark Pods as tied or retained. */
+  controllersTransport(): Transport {
+    return this.server.transport({ ...administrator, name: 'system:kube-controller-manager' })
+  }
+
   kubeconfig(user: KeyedCertificate): string {
     const data = (pem: string): string => Buffer.from(pem).toString('base64')
     return JSON.stringify({

@@ -83,7 +83,7 @@ export class DeployBench {
     this.api = api
     this.client = createClient(api.transport())
     this.#controllers = createControllers({
-      transport: () => api.transport(), clock: systemClock(), logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
+      transport: () => api.controllersTransport(), clock: systemClock(), logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
       membership: new HandMembership(new ManualClock()), takeover: new HandTakeover(), works: new HandWorks(),
       rootCa: api.authority.certificate, agreedTimeMs: () => Date.now(),
     })

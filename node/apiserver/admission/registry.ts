@@ -14,6 +14,7 @@ import { nodeRestriction } from './node-restriction.ts'
 import { podSecurity } from './pod-security.ts'
 import { earlierPods } from './pods/earlier-pods.ts'
 import { laterValues } from './pods/later-values.ts'
+import { withProtectedMarks } from './pods/marks.ts'
 import { podResize } from './pods/resize.ts'
 import { podTopologyLabels } from './pods/topology-labels.ts'
 import { oneDefaultPriority, priority } from './priority.ts'
@@ -84,7 +85,9 @@ export async function mutate(request: AdmissionRequest, world: AdmissionWorld): 
       changed(await (await import('./policies/mutating.ts')).applyPolicies(current, world, rounds))
     }
     if (isConfigured('mutatingwebhookconfigurations', request, world)) changed(await (await webhooks()).askMutating(current, world, rounds))
-    if (!rounds.next(before, current.object)) return inSpokenRelease(isFirst ? current : await guarded(current, world), world)
+    if (rounds.next(before, current.object)) continue
+    changed(withProtectedMarks(request, current.object))
+    return inSpokenRelease(isFirst ? current : await guarded(current, world), world)
   }
 }
 

@@ -1,6 +1,7 @@
 // Validation of a write, and which of its findings refuse it. An earlier release accepted objects that are invalid today. Such an object
 // stays usable: a fault that it has already, that comes back with it by undo or from a backup, or that the cluster's controllers copy out
 // of it, is a warning. No client can bring in a new one that way.
+import { controllersUser } from '../../identity/users.ts'
 import { isTrue, objectsIn, stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { findingsMost } from '../../resources/limits.ts'
@@ -11,8 +12,6 @@ import { allObjects, findObject, metadataText } from '../rest.ts'
 import type { Rest } from '../rest.ts'
 import { invalid } from '../status.ts'
 import { apiVersionOf } from '../storage.ts'
-
-const controllersUser = 'system:kube-controller-manager'
 
 /** An object that is prepared to be written, and what it replaces. */
 export interface Written {

@@ -16,7 +16,7 @@ export function needlessRetained({ spec, status }: ReplicaSet, pods: readonly Po
   const beyond = (count: number, some: readonly Pod[] = []): readonly Pod[] => some.slice(Math.max(0, count))
   const wanted = spec?.replicas ?? 1
   const available = pods.filter((pod) => isPodActive(pod) && isPodAvailable(pod, spec?.minReadySeconds ?? 0, nowMs))
-  // A quota may have no room for a replacement until the Pod itself is gone.
+  // A policy may refuse a replacement until the Pod itself is gone.
   const isRefused = status?.conditions?.some(({ reason }) => reason === 'FailedCreate') === true
   return [
     ...beyond(wanted, byRetention.get('until-return')),

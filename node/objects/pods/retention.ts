@@ -1,6 +1,8 @@
 // The mark of a Pod that is replaced without being deleted, because its unreachable Node may still be running it.
 // The node lifecycle controller sets and removes the mark, and the Pod's ReplicaSet acts on it. Pure.
+import { stringIn } from '../access.ts'
 import type { Pod } from '../generated/core-v1.ts'
+import type { JsonObject } from '../json.ts'
 import { isPodReady } from './lifecycle.ts'
 
 /** On a Pod: `v1/UID/RETENTION`. With the uid, a value from a template or from another Pod has no effect. */
@@ -22,6 +24,12 @@ export function retentionOf(pod: Pod): Retention | undefined {
 
 /** Whether the Pod has the mark. It keeps it for a short time after its Node's return. */
 export const isRetained = (pod: Pod): boolean => retentionOf(pod) !== undefined
+
+/** The same for a Pod as the API server has it. */
+export function isRetainedJson(pod: JsonObject): boolean {
+  const annotations = { [retainedAnnotation]: stringIn(pod, 'metadata', 'annotations', retainedAnnotation) }
+  return isRetained({ metadata: { uid: stringIn(pod, 'metadata', 'uid'), annotations } })
+}
 
 /** Whether the Pod is retained and its kubelet has not reported it ready since. It does not count as a replica. */
 export const isAwaited = (pod: Pod): boolean => isRetained(pod) && !isPodReady(pod)

@@ -128,7 +128,7 @@ export class LargeCluster {
     const membership: MembershipView = { members: () => members, onChange: () => () => undefined }
     const works: WorksView = { epoch: () => 1, onChange: () => () => undefined, progress: () => undefined }
     const takeover: TakeoverView = { nodeIsOver: () => Promise.resolve(false), peerIsOver: () => Promise.resolve(false) }
-    const deps = { clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1), membership, works, takeover, objects: this.#objects, transport: () => this.api.transport() }
+    const deps = { clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1), membership, works, takeover, objects: this.#objects, transport: () => this.api.controllersTransport() }
     this.#works = [createControllers({ ...deps, afterLongTurn, rootCa: this.api.authority.certificate, agreedTimeMs: () => clock.wallMs() }), createScheduler(deps)]
     for (const part of this.#works) await part.start()
   }

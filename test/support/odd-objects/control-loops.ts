@@ -21,7 +21,7 @@ export async function withControlLoops(
   const shared = {
     clock,
     membership,
-    transport: () => api.transport(),
+    transport: () => api.controllersTransport(),
     logger: reportingLogger(silentLogger),
     metrics: noMetrics,
     random: seededRandom(1),

@@ -1,5 +1,5 @@
 // Ties Pods to their machine, and has them fenced again when their claims ask to be movable. See plan.ts for what is
-// decided. Keys are claims.
+// decided. Keys are claims, and tied Pods that have none.
 import { servingLevel } from '../../../../protocol/base/levels.ts'
 import type { WorkResult } from '../../../base/work-queue.ts'
 import { together } from '../../../client/informer.ts'
@@ -9,7 +9,7 @@ import {
 } from '../../../client/resource-types.ts'
 import type { Node, PersistentVolume, Pod } from '../../../objects/generated/core-v1.ts'
 import { fencedPods } from '../../../objects/pods/fence.ts'
-import { tiePatch } from '../../../objects/pods/tie.ts'
+import { isTied, tiePatch } from '../../../objects/pods/tie.ts'
 import { isUnreachable } from '../../../objects/pods/tolerations.ts'
 import { claimKeysOf } from '../../../objects/volumes/claims.ts'
 import { lonePublicMachine, placeOf } from '../../../objects/node-address.ts'
@@ -20,7 +20,13 @@ import { featureLevelPollMs } from '../../limits.ts'
 import { patchVolume } from '../act.ts'
 import { type FencingView, isFencedNow, planTie, type Storage } from './plan.ts'
 
-const claimIndex = 'claim'
+const keyIndex = 'fencing'
+
+/** A tie without claims, which an earlier build lets anybody write, needs a key under which it is revoked. */
+function keysOf(pod: Pod): readonly string[] {
+  const claims = claimKeysOf(pod)
+  return claims.length === 0 && isTied(pod) ? [`pod:${keyOf(pod)}`] : claims
+}
 
 /** All that the plans read of a Node. */
 const summaryOf = (node: Node): string => JSON.stringify([placeOf(node), isUnreachable(node), fencedPods(node).length])
@@ -48,7 +54,7 @@ class FencingController implements Controller {
     this.#classes = deps.informers.of(storageClasses)
     this.#nodes = deps.informers.of(nodes)
     this.#pods = deps.informers.of(pods)
-    this.#pods.addIndex(claimIndex, claimKeysOf)
+    this.#pods.addIndex(keyIndex, keysOf)
   }
 
   watch(sink: KeySink): () => void {
@@ -56,7 +62,7 @@ class FencingController implements Controller {
     return together(
       this.#claims.onChange(({ object }) => sink.add(keyOf(object))),
       this.#classes.onChange(addAll),
-      this.#pods.onChange(({ object }) => claimKeysOf(object).forEach((key) => sink.add(key))),
+      this.#pods.onChange(({ object }) => keysOf(object).forEach((key) => sink.add(key))),
       this.#volumes.onChange(({ object }) => {
         const claim = object.spec?.claimRef
         if (claim !== undefined) sink.add(`${claim.namespace}/${claim.name}`)
@@ -70,10 +76,10 @@ class FencingController implements Controller {
   }
 
   async reconcile(key: string): Promise<WorkResult> {
-    if (this.#claims.cache.get(key) === undefined) return settled
+    const users = (): readonly Pod[] => this.#pods.cache.byIndex(keyIndex, key)
+    if (this.#claims.cache.get(key) === undefined && !users().some(isTied)) return settled
     // The controllers of an older build would replace a tied Pod while it runs.
     if ((this.#deps.featureLevel?.() ?? servingLevel) < servingLevel) return { againAfterMs: featureLevelPollMs }
-    const users = (): readonly Pod[] => this.#pods.cache.byIndex(claimIndex, key)
     for (const pod of users()) await this.#tie(pod)
     const storage = this.#storage(key)
     if (storage !== undefined && isFencedNow(storage, users(), this.#look())) await this.#mark(storage.volume, null)

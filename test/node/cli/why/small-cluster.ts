@@ -58,7 +58,7 @@ export class SmallCluster {
     const transport = this.api.transport()
     const common = { clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1), takeover: new HandTakeover() }
     const members = ['n1', 'n2'].map((name) => ({ name, peerId: name, state: 'alive' as const, sinceMs: 0 }))
-    const works = { ...common, transport: () => transport, membership: { members: () => members, onChange: () => () => undefined }, works: new HandWorks(), refuses: () => Promise.resolve(false) }
+    const works = { ...common, transport: () => this.api.controllersTransport(), membership: { members: () => members, onChange: () => () => undefined }, works: new HandWorks(), refuses: () => Promise.resolve(false) }
     const runtime = new FakeRuntime(clock)
     runtime.addImage('docker.io/library/busybox:1')
     runtime.exec = (_, [program]) => Promise.resolve({ stdout: new Uint8Array(), stderr: Buffer.from('no database'), exitCode: program === 'false' ? 1 : 0 })

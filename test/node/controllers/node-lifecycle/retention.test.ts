@@ -156,7 +156,7 @@ describe('controllers / node lifecycle / retention', () => {
     deepEqual(uids(), before)
   })
 
-  it('a Pod of a home makes room if a quota refuses its replacement', async () => {
+  it('a Pod of a home makes room if its replacement is refused', async () => {
     await deployOn('box', [])
     await lose('box')
     const conditions = [{ type: 'ReplicaFailure', status: 'True', reason: 'FailedCreate' }]

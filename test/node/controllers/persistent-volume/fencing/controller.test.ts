@@ -4,7 +4,7 @@ import { createClient } from '../../../../../node/client/client.ts'
 import { pods, storageClasses } from '../../../../../node/client/resource-types.ts'
 import type { Event } from '../../../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../../../node/objects/pods/lifecycle.ts'
-import { isTied } from '../../../../../node/objects/pods/tie.ts'
+import { grantedTie, isTied, tieOf, tiePatch } from '../../../../../node/objects/pods/tie.ts'
 import { isUnfenced } from '../../../../../node/objects/volumes/fencing.ts'
 import { homeOf } from '../../../../../node/objects/volumes/matching.ts'
 import { servingLevel } from '../../../../../protocol/message/limits.ts'
@@ -44,6 +44,18 @@ describe('controllers / persistent volume / fencing', () => {
     await loseA()
     deepEqual([tied(), stays(), world.plane.pods().some(isPodReady)], [true, true, false])
   })
+
+  for (const volumes of [[], [{ name: 'data', persistentVolumeClaim: { claimName: 'missing' } }]]) {
+    it(`a tie is revoked if the Pod has ${volumes.length === 0 ? 'no' : 'a missing'} claim`, async () => {
+      await begin()
+      const client = createClient(world.plane.api).resource(pods)
+      const spec = { nodeName: 'a', containers: [], volumes }
+      const pod = await client.create({ metadata: { name: 'other', namespace: 'default' }, spec })
+      await client.patch('other', 'default', tiePatch(pod, grantedTie(pod)))
+      await world.plane.run()
+      equal(tieOf(await client.get('other', 'default'))?.isRevoked, true)
+    })
+  }
 
   it('it stays ready however long only the daemon is down, and until the machine falls silent', async () => {
     await begin()
