@@ -75,6 +75,7 @@ const heavy = [
   'e2e-all-nats', // eleven peers
   'e2e-installed', 'e2e-packed', // copy and pack all of node_modules
   'e2e-upgrade', 'e2e-bare-peers', // start peers from the sources, and write as fast as they can
+  'e2e-uptime', 'e2e-return', 'e2e-alone', // visitors wait for Pods, which get the processor after all daemons
 ]
 const withCoresItNeeds = (job: Job): Job => (heavy.includes(job.name) ? { ...job, cores: 2 } : job)
 
@@ -98,6 +99,7 @@ const needsConda = ({ name }: Job): boolean => name.startsWith('e2e-conda-')
 
 /** From an application to HTTPS: deploying, images, certificates, Ingress. Builders and sshd need a real root. */
 const allSites = clusterJobs('test/e2e/sites', ['deploy', 'start'])
+  .map(withCoresItNeeds)
   .map((job): Job => ({ ...job, after: [needsConda(job) ? condaPrograms.name : sitePrograms.name] }))
 
 /** Whether the tests against programs of conda-forge can be run. */
@@ -155,11 +157,11 @@ const all = [...new Set([
  * slow cores, so whoever adds a job here takes another out.
  */
 export const inCi: readonly string[] = [
-  'e2e-upgrade', 'mutants-sample', 'containerd-2', 'waiting', 'as-user-sample', 'browser-sample',
+  'e2e-uptime', 'mutants-sample', 'containerd-2', 'waiting', 'as-user-sample', 'browser-sample',
   'e2e-policies', 'e2e-volumes', 'e2e-disks', 'e2e-conda-strangers', 'e2e-guests', 'e2e-anywhere', 'e2e-machines-doors',
   'e2e-conda-same-answer', 'e2e-holders', 'e2e-pods', 'e2e-start', 'e2e-copies', 'e2e-services', 'e2e-conda-proxy',
   'e2e-autoscaling', 'e2e-debian-package', 'e2e-certificates', 'e2e-csi', 'e2e-backup', 'e2e-shutdown', 'e2e-witness',
-  'e2e-conda-team', 'e2e-conda-scheduler', 'e2e-conda-documents', 'e2e-conda-stories', 'e2e-conda-policies', 'e2e-devices',
+  'e2e-conda-team', 'e2e-conda-scheduler', 'e2e-conda-documents', 'e2e-conda-stories', 'e2e-conda-policies', 'e2e-tied-pods',
   'e2e-conda-compose', 'e2e-conda-gateway', 'e2e-conda-ingress',
 ]
 const samples = [mutantsSample, ...ifRoot(asUserSample, browserSample)]
