@@ -75,7 +75,7 @@ const heavy = [
   'e2e-all-nats', // eleven peers
   'e2e-installed', 'e2e-packed', // copy and pack all of node_modules
   'e2e-upgrade', 'e2e-bare-peers', // start peers from the sources, and write as fast as they can
-  'e2e-uptime', 'e2e-return', 'e2e-alone', // visitors wait for Pods, which get the processor after all daemons
+  'e2e-uptime', 'e2e-return', 'e2e-alone', 'e2e-upgraded.long', // visitors wait for Pods, which get the processor after all daemons
 ]
 const withCoresItNeeds = (job: Job): Job => (heavy.includes(job.name) ? { ...job, cores: 2 } : job)
 

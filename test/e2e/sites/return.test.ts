@@ -1,7 +1,6 @@
 // A server with a deployed project and visitors loses sight of its home, and finds it again: the same Pods serve all
 // along. When only one box is left, the server has the vote, also after a reboot.
 import { deepEqual, equal } from 'node:assert/strict'
-import { pods } from '../../../node/client/resource-types.ts'
 import { isAwaited } from '../../../node/objects/pods/retention.ts'
 import { daemonHangs, lineDrops } from '../../bench/parts/uptime/faults.ts'
 import { oneHome } from '../../bench/parts/uptime/layouts.ts'
@@ -20,8 +19,7 @@ describe('e2e / sites / return', function () {
   after(() => site?.close())
 
   async function servingContainers(): Promise<readonly unknown[]> {
-    const { items } = await site.cluster.local.client().resource(pods).list({ namespace: 'shop' })
-    return items.filter(isPodReady).map(({ status }) => status?.containerStatuses?.[0]?.containerID)
+    return (await site.pods()).filter(isPodReady).map(({ status }) => status?.containerStatuses?.[0]?.containerID)
   }
 
   const homeHasReplaced = () => until('the home to replace the web Pod', async () => {

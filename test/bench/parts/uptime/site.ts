@@ -1,6 +1,5 @@
 // A cluster with the project of `bench uptime` deployed on it, and the measurement of one fault under visitors.
-import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { yardLayout } from '../../../../node/cli/machines/layout.ts'
@@ -16,6 +15,7 @@ import { isServing, secondsUntil } from '../../cluster.ts'
 import { lan, type Layout } from './layouts.ts'
 import { type Outcome, outcomeOf, servesAgainMs, type Span } from './outcome.ts'
 import { host, type ProjectOptions, writeProject } from './project.ts'
+import { copyOfSources } from './sources.ts'
 import { Visitors } from './visitors.ts'
 
 const root = join(import.meta.dirname, '../../../..')
@@ -26,16 +26,6 @@ const patienceSeconds = 300
 export async function until(what: string, probe: () => Promise<boolean>): Promise<void> {
   const seconds = await secondsUntil(performance.now(), patienceSeconds, probe, 500)
   if (Number.isNaN(seconds)) throw new Error(`waited ${patienceSeconds} s for ${what}`)
-}
-
-/** A copy of the sources for the daemons, which an upgrade can change. */
-async function copyOfSources(source: string): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'shoal-uptime-'))
-  for (const name of ['shoal', 'package.json', 'package-lock.json', 'node', 'protocol']) {
-    await cp(join(source, name), join(folder, name), { recursive: true })
-  }
-  await symlink(join(root, 'node_modules'), join(folder, 'node_modules'))
-  return folder
 }
 
 const isOf = (service: string) => (pod: Pod) => pod.metadata.name?.startsWith(`${service}-`) === true
@@ -73,13 +63,17 @@ export class Site {
     this.#client = cluster.local.client()
   }
 
-  /** Makes the cluster from the sources in `source`, and deploys the project. */
-  static async open(layout: Layout, source = root): Promise<Site> {
-    const folder = await copyOfSources(source)
+  /** Makes the cluster from this checkout or from an earlier commit, and deploys the project. */
+  static async open(layout: Layout, commit?: string): Promise<Site> {
+    const folder = await copyOfSources(commit)
     const site = new Site(layout, await TestCluster.upFrom(folder, freshHome(), ...layout.up), folder)
     try {
       await site.shoal('image', 'load', await postgresAndNodeImage())
+      // Earlier versions scatter a project over the machines.
+      const cordoned = commit === undefined ? [] : site.boxes
+      for (const box of cordoned) await site.cluster.kubectl.ok(['cordon', box])
       await site.deploy({})
+      for (const box of cordoned) await site.cluster.kubectl.ok(['uncordon', box])
       await site.#addCertificate()
       if (layout === lan) await site.followVolume()
       await site.settle()
@@ -118,22 +112,28 @@ export class Site {
     })
   }
 
+  /** The project's Pods that have not ended. */
+  async pods(): Promise<readonly Pod[]> {
+    const { items } = await this.#client.resource(pods).list({ namespace })
+    return items.filter(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')
+  }
+
   /** From now on the machine that runs the database is the server. */
   async followVolume(): Promise<void> {
-    const database = (await this.#pods()).filter(isServing).find(isOf('db'))
+    const database = (await this.pods()).filter(isServing).find(isOf('db'))
     this.server = database?.spec?.nodeName ?? this.server
   }
 
   /** The boxes that run a replica of the web service. */
   async boxesWithReplica(): Promise<readonly string[]> {
-    const replicas = (await this.#pods()).filter(isOf('web'))
+    const replicas = (await this.pods()).filter(isOf('web'))
     return this.boxes.filter((box) => replicas.some(({ spec }) => spec?.nodeName === box))
   }
 
   /** Waits until the database and a replica of the web service run on the server. */
   async together(): Promise<void> {
     await until(`the project to run on ${this.server}`, async () => {
-      const here = (await this.#pods()).filter((pod) => isServing(pod) && pod.spec?.nodeName === this.server)
+      const here = (await this.pods()).filter((pod) => isServing(pod) && pod.spec?.nodeName === this.server)
       return here.some(isOf('db')) && here.some(isOf('web'))
     })
   }
@@ -148,7 +148,7 @@ export class Site {
     })
     await this.together()
     await until('all Pods to be Ready', async () => {
-      const all = await this.#pods()
+      const all = await this.pods()
       return all.length === this.#options.replicas + 1 && all.every(isServing)
     })
   }
@@ -198,12 +198,6 @@ export class Site {
     await until('the site to serve', async () => servesAgainMs(visits, sinceMs) !== undefined).catch((error) => {
       throw new Error(`${error.message}: ${visits.findLast(({ failure }) => failure !== undefined)?.failure}`)
     })
-  }
-
-  /** The project's Pods that have not ended. */
-  async #pods(): Promise<readonly Pod[]> {
-    const { items } = await this.#client.resource(pods).list({ namespace })
-    return items.filter(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')
   }
 
   async #addCertificate(): Promise<void> {
