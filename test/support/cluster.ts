@@ -11,6 +11,7 @@ import type { Pod } from '../../node/objects/generated/core-v1.ts'
 import { LocalCluster } from '../../node/cli/local-cluster.ts'
 import { yardPid } from '../../node/cli/machines/yard-process.ts'
 import { isPodReady } from '../../node/objects/pods/lifecycle.ts'
+import { setCpuShares } from '../../node/platform/cgroups.ts'
 import { childrenOf, hasEnded } from '../../node/platform/process-table.ts'
 import { crashesOf, failOnCrashes } from './crashes.ts'
 import { eventually } from './eventually.ts'
@@ -128,6 +129,11 @@ export class TestCluster {
 
   shoal(...args: readonly string[]): Promise<CommandResult> {
     return shoal(this.home, ...args)
+  }
+
+  /** Gives the running Pods together the CPU weight of a daemon, so that the daemons of other clusters do not starve them. */
+  async favourPods(): Promise<void> {
+    if (!rootless) await setCpuShares(`/shoal-${this.local.config.id}`, 10_240)
   }
 
   /** Objects from kubectl, as JSON. */

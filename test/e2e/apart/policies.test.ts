@@ -36,6 +36,7 @@ describe('e2e / policies', function () {
       'apiVersion: v1\nkind: Service\nmetadata: { name: server }\nspec: { selector: { app: server }, ports: [{ port: 80, targetPort: 8080 }] }',
     ].join('\n'))
     await cluster.kubectl.ok(['wait', '--for=condition=Ready', 'pod', '--all', '--timeout=60s'])
+    await cluster.favourPods()
     address = (await cluster.get<Pod>('pod', 'server')).status?.podIP ?? ''
     service = await cluster.kubectl.ok(['get', 'service', 'server', '-o', 'jsonpath={.spec.clusterIP}'])
   })

@@ -11,6 +11,7 @@ describe('e2e / sites / uptime', () => {
 
   before(async () => {
     site = await Site.open(oneHome)
+    await site.cluster.favourPods()
   })
   after(() => site?.close())
 
