@@ -15,6 +15,7 @@ describe('e2e / sites / return', function () {
 
   before(async () => {
     site = await Site.open(oneHome)
+    await site.cluster.favourPods()
   })
   after(() => site?.close())
 

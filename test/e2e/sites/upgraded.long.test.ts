@@ -15,6 +15,7 @@ describe('e2e / sites / upgraded', () => {
 
   before(async () => {
     site = await Site.open(oneHome, releasedCommit)
+    await site.cluster.favourPods()
   })
   after(() => site?.close())
 
