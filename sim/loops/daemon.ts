@@ -129,6 +129,8 @@ export class SimDaemon implements Aboard {
   }
 
   #members(): readonly MemberView[] {
+    // Work that was queued at the moment of a crash still runs here, as it would not in a real process.
+    if (!this.#peer.running) return []
     const soft = new Map(this.#peer.engine.status().members.map((member) => [member.peer, member]))
     return systemState(this.#peer.machine).peers.map(({ peer, name }) => ({
       name, peerId: peer, state: soft.get(peer)?.state ?? 'alive', sinceMs: soft.get(peer)?.sinceMs ?? 0,

@@ -25,7 +25,7 @@ function ask(cluster: Cluster, self: SimPeer, about: (peer: SimPeer) => boolean)
     }
     cluster.world.after(timeoutUs, () => done(false))
     // A machine that was wiped has no peer that could ask for a lease any more, and nothing runs there.
-    const isOver = (): boolean => leader.engine.status().role === 'leader' && cluster.joined().filter(about).every((peer) => leader.engine.leaseOver(peer.id))
+    const isOver = (): boolean => leader.running && leader.engine.status().role === 'leader' && cluster.joined().filter(about).every((peer) => leader.engine.leaseOver(peer.id))
     cluster.network.send(self.index, leader.index, () => {
       if (!leader.running || leader.paused) return
       const { term } = leader.engine.status()
