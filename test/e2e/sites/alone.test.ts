@@ -36,7 +36,6 @@ describe('e2e / sites / alone', () => {
 
   before(async () => {
     site = await Site.open(oneHome)
-    await site.cluster.favourPods()
     await site.cluster.apply(echo)
     await until('echo to be ready', async () => (await site.cluster.readyPods('app=echo')).length === 3)
   })

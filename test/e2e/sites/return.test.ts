@@ -15,7 +15,6 @@ describe('e2e / sites / return', function () {
 
   before(async () => {
     site = await Site.open(oneHome)
-    await site.cluster.favourPods()
   })
   after(() => site?.close())
 

@@ -15,7 +15,6 @@ describe('e2e / sites / upgraded', () => {
 
   before(async () => {
     site = await Site.open(oneHome, releasedCommit)
-    await site.cluster.favourPods()
   })
   after(() => site?.close())
 

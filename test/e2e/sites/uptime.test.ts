@@ -11,7 +11,6 @@ describe('e2e / sites / uptime', () => {
 
   before(async () => {
     site = await Site.open(oneHome)
-    await site.cluster.favourPods()
   })
   after(() => site?.close())
 

@@ -74,6 +74,7 @@ export class Site {
       for (const box of cordoned) await site.cluster.kubectl.ok(['cordon', box])
       await site.deploy({})
       for (const box of cordoned) await site.cluster.kubectl.ok(['uncordon', box])
+      await site.cluster.favourPods()
       await site.#addCertificate()
       if (layout === lan) await site.followVolume()
       await site.settle()
