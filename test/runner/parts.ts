@@ -27,7 +27,7 @@ const hostNetwork = 'host network'
 /** A cluster waits most of its time: three fit on two cores. */
 const clusterCores = 0.6
 
-const types: Job = { name: 'types', command: 'tsc --noEmit && tsc --noEmit -p node/dashboard && oxlint', cores: 1 }
+const types: Job = { name: 'types', command: 'npm run -s check', cores: 1 }
 
 /** Made once, ahead of the jobs that would make them at the same time. */
 const images: Job = { name: 'images', command: 'node test/runner/images.ts', cores: 1, lock: hostNetwork }
